@@ -12,7 +12,7 @@
 <script src="${Assets.path("htmx.js")}" defer></script>
 <script src="${Assets.path("pages.js")}" defer></script>
 </head>
-<body hx-headers='{"X-Spillway-Proof":"${visit.proof()}"}'>
+<body hx-headers='{"X-Spillway-Proof":"${visit.proof()}","X-Spillway-Namespace":"${visit.namespace().value()}"}'>
 <a class="skip" href="#main">Skip to content</a>
 <div class="frame">
 <header><div class="sidebar">
@@ -27,10 +27,13 @@
 <div class="content">
 <p id="silent" class="notice bad" role="status" hidden></p>
 <main id="main">
+@if(!visit.namespace().isDefault() && !visit.isTenant())
+<p class="notice">Namespace <strong>${visit.namespace().value()}</strong>. <a href="/namespaces">Select another</a></p>
+@endif
 ${content}
 </main>
 <footer>
-<p>Command line: <code>${command}</code></p>
+<p>Command line: <code>${command}${visit.namespace().isDefault() || visit.isTenant() ? "" : " --namespace " + visit.namespace()}</code></p>
 </footer>
 </div>
 </div>

@@ -33,7 +33,7 @@
 <p>It is chosen when the bucket is created. To convert objects to another one, <a href="/editor">write a policy</a> with a <code>store</code> rule.</p>
 `)
 !{var site = administration.site();}
-!{var replicated = site.buckets().stream().anyMatch(one -> one.name().equals(bucket));}
+!{var replicated = site.buckets().stream().anyMatch(one -> one.name().equals(visit.namespace().qualify(bucket)));}
 @template.objects.card(id = "replication", title = "Replication", help = "Copies the bucket to the secondary site.", state = replicated ? "Enabled" : "Off", content = @`
 @if(site.name() == null)
 <p>There is no second site. <a href="/sites">Add one</a></p>

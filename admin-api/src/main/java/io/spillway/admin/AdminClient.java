@@ -20,6 +20,7 @@ import javax.net.ssl.SSLException;
 
 import io.micronaut.serde.ObjectMapper;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.NamespaceName;
 
 /** Calls the administration API of one appliance. Tries once: its user is there to try again. */
 public final class AdminClient implements AutoCloseable {
@@ -40,8 +41,10 @@ public final class AdminClient implements AutoCloseable {
     private final Secret token;
     private final Map<String, String> headers;
     private final HttpClient http;
+    private final NamespaceName namespace;
 
-    private AdminClient(URI address, Secret token, Map<String, String> headers, HttpClient http) {
+    private AdminClient(URI address, Secret token, Map<String, String> headers, HttpClient http, NamespaceName namespace) {
+        this.namespace = namespace;
         this.address = address;
         this.token = token;
         this.headers = headers;
@@ -54,7 +57,7 @@ public final class AdminClient implements AutoCloseable {
      * @param certificate file with the only one that is trusted; without it, those that this machine trusts
      */
     public static AdminClient at(URI address, Secret token, Optional<Path> certificate) throws UnreachableException {
-        return new AdminClient(address, token, Map.of(), http(certificate));
+        return new AdminClient(address, token, Map.of(), http(certificate), NamespaceName.DEFAULT);
     }
 
     /** What calls an appliance, for those who only hand calls on. */
@@ -69,7 +72,16 @@ public final class AdminClient implements AutoCloseable {
 
     /** The same appliance by another token and with more headers, over the same connections: to close one is to close both. */
     public AdminClient with(Secret other, Map<String, String> more) {
-        return new AdminClient(address, other, more, http);
+        return new AdminClient(address, other, more, http, namespace);
+    }
+
+    /** A client whose calls concern another namespace, over the same connections. */
+    public AdminClient in(NamespaceName other) {
+        return new AdminClient(address, token, headers, http, other);
+    }
+
+    public NamespaceName namespace() {
+        return namespace;
     }
 
     /** Sends a request and parses its response. */
@@ -139,7 +151,8 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String route) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(route)).timeout(PATIENCE)
+        String selector = namespace.isDefault() ? "" : (route.contains("?") ? "&" : "?") + "namespace=" + namespace;
+        HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(route + selector)).timeout(PATIENCE)
                 .header("Authorization", "Bearer " + token.reveal()).header("Accept", "application/json");
         headers.forEach(request::header);
         return request;

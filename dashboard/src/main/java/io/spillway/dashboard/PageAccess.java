@@ -24,7 +24,9 @@ import io.micronaut.http.annotation.ServerFilter;
 import io.micronaut.http.cookie.Cookie;
 import io.micronaut.http.cookie.SameSite;
 import io.micronaut.web.router.RouteAttributes;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Sessions.Session;
+import io.spillway.policy.scope.QualifiedName;
 import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,7 @@ public final class PageAccess implements Ordered {
     static final String LOGIN = "/login";
     private static final long LONGEST_LOGIN = 4096;
     private static final String CONTENT = "spillway.content";
+    private static final String NAMESPACE_COOKIE = "-namespace";
     private static final String VISIT = "spillway.visit";
 
     private final Sessions sessions;
@@ -114,7 +117,7 @@ public final class PageAccess implements Ordered {
         if (change && (proof == null || !Sessions.same(session.get().proof(), proof))) {
             return refusal("the request has no valid CSRF token; reload the page");
         }
-        Visit visit = new Visit(session.get(), request.getPath(), request.getRemoteAddress().getAddress(), api);
+        Visit visit = new Visit(session.get(), namespace(request), request.getPath(), request.getRemoteAddress().getAddress(), api);
         request.setAttribute(VISIT, visit);
         if (visit.isTenant() && RouteAttributes.getRouteInfo(request)
                 .filter(route -> route.getAnnotationMetadata().hasAnnotation(ForTenants.class)).isEmpty()) {
@@ -169,6 +172,17 @@ public final class PageAccess implements Ordered {
     Optional<Session> session(HttpRequest<?> request, boolean person) {
         return request.getCookies().findCookie(cookieName())
                 .flatMap(cookie -> sessions.find(cookie.getValue(), person));
+    }
+
+    Cookie namespaceCookie(NamespaceName namespace) {
+        return Cookie.of(cookieName() + NAMESPACE_COOKIE, namespace.value()).path("/").httpOnly(true).sameSite(SameSite.Strict);
+    }
+
+    /** A page sends the namespace that it shows, so that its buttons ignore a later selection in another tab. */
+    private NamespaceName namespace(HttpRequest<?> request) {
+        return request.getHeaders().findFirst("X-Spillway-Namespace")
+                .or(() -> request.getCookies().findCookie(cookieName() + NAMESPACE_COOKIE).map(Cookie::getValue))
+                .filter(name -> name.matches(QualifiedName.NAMESPACE)).map(NamespaceName::new).orElse(NamespaceName.DEFAULT);
     }
 
     private String cookieName() {

@@ -15,6 +15,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.Call;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Sessions.Session;
 
 /** One request of somebody who is logged in: who it is, and the API as this person may use it. */
@@ -25,18 +26,25 @@ public final class Visit {
 
     private final Session session;
     private final String path;
+    private final NamespaceName namespace;
     private final InetAddress browser;
     private final AdministrationApi api;
 
-    Visit(Session session, String path, InetAddress browser, AdministrationApi api) {
+    Visit(Session session, NamespaceName namespace, String path, InetAddress browser, AdministrationApi api) {
         this.session = session;
         this.path = path;
+        this.namespace = namespace;
         this.browser = browser;
         this.api = api;
     }
 
     public String user() {
         return session.user();
+    }
+
+    /** The namespace that an administrator has selected. A tenant's key selects its own. */
+    public NamespaceName namespace() {
+        return namespace;
     }
 
     public String role() {
@@ -80,7 +88,7 @@ public final class Visit {
     }
 
     private AdminClient client() throws UnreachableException {
-        return api.client(session.token(), browser);
+        return api.client(session.token(), browser).in(namespace);
     }
 
     /** The fields of a form that were filled in; an empty one is as good as none. */

@@ -75,7 +75,7 @@ document.addEventListener('click', ({ target }) => {
   } else if (target.dataset.policyExample) {
     target.form.elements.document.value = JSON.stringify({
       Version: '2012-10-17',
-      Statement: [{ Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: `arn:aws:s3:::${target.dataset.policyExample}/public/*` }],
+      Statement: [{ Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: `arn:aws:s3:::${target.dataset.policyExample.split('~').pop()}/public/*` }],
     }, null, 2);
   }
 });

@@ -26,6 +26,7 @@ import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.StatisticsAnswer;
 import io.spillway.admin.WebhookAnswer;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Sessions.Session;
 import io.spillway.dashboard.Visit.Template;
 import io.spillway.dashboard.WebhookPages.Row;
@@ -43,7 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Whoever may write an object chooses its key, and the operator's browser shows it. */
 class HostileNamesTest {
     private static final Places PLACES = new Places(List.of("cold"));
-    static final Visit VISIT = new Visit(new Session("id", "proof", "token", "anna", "operator"), "/objects",
+    static final Visit VISIT = new Visit(new Session("id", "proof", "token", "anna", "operator"), NamespaceName.DEFAULT, "/objects",
             InetAddress.getLoopbackAddress(), new AdministrationApi() {
                 @Override
                 public AdminClient client(String token, InetAddress browser) {

@@ -33,7 +33,7 @@ final class EventMessage {
     }
 
     static byte[] of(String region, NotificationRule rule, ObjectEvent event, Change change, Slot slot) {
-        String bucket = change.container().value();
+        String bucket = change.container().local();
         return write(json -> {
             json.writeStringField("EventName", "s3:" + event.title());
             json.writeStringField("Key", bucket + "/" + slot.key());

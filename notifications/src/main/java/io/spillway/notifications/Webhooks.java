@@ -17,6 +17,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -92,7 +93,8 @@ public final class Webhooks implements AutoCloseable {
     }
 
     private void begin(Webhook webhook) {
-        deliveries.put(webhook.name(), new WebhookDelivery(webhook, region, directory, new Told(), Timeouts.USUAL));
+        deliveries.put(webhook.name(), new WebhookDelivery(webhook,
+                directory.namespaces().region(NamespaceName.of(webhook.name()), region), directory, new Told(), Timeouts.USUAL));
     }
 
     private synchronized void end(String name) {

@@ -14,6 +14,7 @@ import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Pushdown;
+import io.spillway.policy.scope.QualifiedName;
 import io.spillway.policy.scope.Scope;
 
 /**
@@ -46,6 +47,15 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return new Policy(name, applies, replicate, strict, new Schedule.Every(Duration.ofDays(1)), Window.ALWAYS,
                 Budget.NONE,
                 Duration.ZERO, BRAKE, List.of(new Rule("frozen", Predicate.always(), new Action.Hold())));
+    }
+
+    /** The policy with a namespace's prefix on its name, its account and its targets. */
+    public Policy qualified(String prefix) {
+        List<Rule> moved = rules.stream().map(rule -> rule.then() instanceof Action.Tier(String target, Duration keep)
+                ? new Rule(rule.name(), rule.when(), new Action.Tier(QualifiedName.of(prefix, target), keep), rule.pressure())
+                : rule).toList();
+        return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers()), replicate, strict,
+                run, window, budget, minStay, brake, moved);
     }
 
     /** The policy while the rules of these names make room. */

@@ -99,8 +99,8 @@ final class ReplicationSession implements AutoCloseable {
                 : Optional.of(new PeerSiteClient(site.endpoints(), key));
         this.awaited = new LongPollLink(members.random().nextLong());
         Link link = dialled.isPresent() ? this::call : awaited;
-        members.node().arriving().forget();
-        this.receiver = new ChangeReceiver(members.node(), members.keys(),
+        members.node().arriving().forget(container -> !members.isForeign(container));
+        this.receiver = new ChangeReceiver(members.namespace(), members.node(), members.keys(),
                 new PointerVerifier(members.targets().chunks(), threads), members.targets());
         this.replicator = new Replicator(members, link, receiver, timeouts, threads);
         this.leftBehind = new DivergentWrites(members, link, replicator::hasGoneBack);
@@ -132,7 +132,7 @@ final class ReplicationSession implements AutoCloseable {
 
     private Answered call(Said said) throws IOException {
         Answered answer = MessageFormat.decode(
-                dialled.orElseThrow().call(SAY, ANSWER, MessageFormat.encode(said)), Answered.class);
+                dialled.orElseThrow().call(PeerCall.path(SAY, members.namespace()), ANSWER, MessageFormat.encode(said)), Answered.class);
         roles.hearNow();
         return answer;
     }
@@ -213,7 +213,7 @@ final class ReplicationSession implements AutoCloseable {
             throw new IOException("the other site was restored from a backup, and waits for an operator");
         }
         roles.hearNow();
-        return switch (path) {
+        return switch (PeerCall.operation(path)) {
             case SAY -> MessageFormat.encode(hear(MessageFormat.decode(message, Said.class)));
             case LISTEN -> {
                 roles.hearFollower();
@@ -234,7 +234,7 @@ final class ReplicationSession implements AutoCloseable {
                             .encode(System.nanoTime() - awaited < 0 ? reply : Optional.empty());
                     long before = polledRequests.get();
                     Optional<Numbered<Said>> heard = MessageFormat
-                            .decodeNumbered(dialled.orElseThrow().call(LISTEN, ANSWER, last), Said.class);
+                            .decodeNumbered(dialled.orElseThrow().call(PeerCall.path(LISTEN, members.namespace()), ANSWER, last), Said.class);
                     roles.hearNow();
                     if (heard.isPresent()) {
                         polledRequests.incrementAndGet();
@@ -264,6 +264,8 @@ final class ReplicationSession implements AutoCloseable {
                 case Message.Offer offer -> roles.hear(offer);
                 case Said _ when roles.site().role() != Role.FOLLOWS -> new Message.Failed(
                         "the other site is also a primary, in epoch " + roles.site().epoch());
+                case Said _ when !NamespaceCheck.allows(members, said) ->
+                    new Message.Failed("the sites are paired for namespace " + members.namespace() + " only");
                 case Message.Accounts accounts -> take(accounts);
                 case Message.Functions functions -> take(functions);
                 case Message.Where(ContainerRef container) -> receiver.where(container);
@@ -322,7 +324,7 @@ final class ReplicationSession implements AutoCloseable {
             Set<AccountName> shared = receiver.sharedAccounts();
             accounts.containers().forEach(container -> shared.add(container.account()));
             replicatedAccounts = account -> shared.contains(account)
-                    || members.node().directory().containersOf(account).isEmpty();
+                    || (members.namespace().contains(account) && members.node().directory().containersOf(account).isEmpty());
             members.identities().takeOver(accounts.identities().get(), replicatedAccounts);
         }
         return adopted;

@@ -96,7 +96,7 @@ public final class SitePair implements AutoCloseable {
         this.sites = members.sites();
         this.roles = new FollowerRoleView(directory, sites);
         this.handed = new LeaderForwarder(members);
-        members.keys().belongTo(() -> sites.find().filter(site -> site.role() != Role.WRITES).map(Site::name));
+        members.keys().belongTo(namespace -> sites.in(namespace).find().filter(site -> site.role() != Role.WRITES).map(Site::name));
         followLeader();
         this.watch = PeriodicTask.of("site-leader", LOOK, this::watch).start();
     }
@@ -170,7 +170,7 @@ public final class SitePair implements AutoCloseable {
     /** Whoever follows has the buckets and access keys of the other site, and no others. */
     private void requireUnused() {
         requireAlone();
-        for (AccountName account : members.node().directory().accounts()) {
+        for (AccountName account : members.accounts()) {
             if (!members.node().directory().containersOf(account).isEmpty()) {
                 throw new IllegalStateException("this site has buckets, of account " + account
                         + "; a site that is to follow begins without any");
@@ -185,7 +185,7 @@ public final class SitePair implements AutoCloseable {
                                 + " which a standby would lose; delete them first");
             }
         }
-        members.keys().made().ifPresent(id -> {
+        members.keys().made(members.namespace()).ifPresent(id -> {
             throw new IllegalStateException("this site has access keys of its own, such as " + id
                     + ", which would end when it follows; delete them first, with: spillway key delete " + id);
         });
@@ -222,11 +222,12 @@ public final class SitePair implements AutoCloseable {
         calledItself = false;
         try (PeerSiteClient link = new PeerSiteClient(endpoints, keyOf(token))) {
             Pairing.Greeting theirs = Cbor.decode(
-                    link.call(PeerCall.PAIR, ANSWER,
+                    link.call(PeerCall.path(PeerCall.PAIR, members.namespace()), ANSWER,
                             ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(members.self(), self, pairing.key())))),
                     Pairing.Greeting.class);
             sites.put(new Site(name, theirs.id(), endpoints, pairing.secretWith(theirs.key()), Role.WRITES,
-                    1));
+                    1)
+                    .getting(members.namespace().isDefault() ? List.of() : List.of("*")));
         } catch (IOException e) {
             throw calledItself
                     ? new IOException(
@@ -286,7 +287,7 @@ public final class SitePair implements AutoCloseable {
 
     /** Buckets that the other site gets by the {@link BucketSelector}. */
     public Set<ContainerRef> chosen() {
-        return sites.find().map(site -> members.node().directory().accounts().stream()
+        return sites.find().map(site -> members.accounts().stream()
                 .flatMap(account -> members.node().directory().containersOf(account).stream())
                 .filter(container -> members.choice().isChosen(site.name(), container.account(), container.name()))
                 .map(ContainerEntry::ref).collect(Collectors.toSet())).orElse(Set.of());
@@ -431,7 +432,7 @@ public final class SitePair implements AutoCloseable {
             }
             try {
                 ByteBuffer message = key.openCall(head, call);
-                return key.sealAnswer(head, PeerSiteClient.done(path.equals(PeerCall.PAIR)
+                return key.sealAnswer(head, PeerSiteClient.done(PeerCall.operation(path).equals(PeerCall.PAIR)
                         ? new ByteBuffer[]{pair(greeting(message))}
                         : conversation().answer(path, message)));
             } catch (SealException e) {
@@ -476,7 +477,7 @@ public final class SitePair implements AutoCloseable {
 
     private Optional<PairKey> key(String path) {
         Invitation open = invitation;
-        return path.equals(PeerCall.PAIR)
+        return PeerCall.operation(path).equals(PeerCall.PAIR)
                 ? Optional.ofNullable(open).filter(invited -> members.clock().instant().isBefore(invited.until))
                         .map(Invitation::key)
                 : Optional.ofNullable(conversation).map(ReplicationSession::key);

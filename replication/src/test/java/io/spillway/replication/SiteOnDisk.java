@@ -199,7 +199,7 @@ final class SiteOnDisk implements AutoCloseable {
 
     void open() throws Exception {
         SecureRandom random = new SecureRandom();
-        SiteAuthoriser authoriser = new SiteAuthoriser(new AccountAuthoriser(), () -> pair().siteForWrite());
+        SiteAuthoriser authoriser = new SiteAuthoriser(new AccountAuthoriser(), _ -> pair().siteForWrite());
         Storage usual = Storage.DEFAULT;
         Storage storage = new Storage(usual.policies(), metachunk, usual.inlineBytes(), usual.garbageGrace(),
                 usual.idleUploads(), usual.orphanAge(), 1 << 20, 10_000, usual.longestRetention());

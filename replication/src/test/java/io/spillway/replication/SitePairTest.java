@@ -28,6 +28,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
@@ -164,7 +165,7 @@ class SitePairTest extends TwoSites {
         ContainerRef ref = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             assertThat(
-                    new ChangeReceiver(b.node(), b.keys(), new PointerVerifier(RemoteChunks.NONE, threads),
+                    new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(), new PointerVerifier(RemoteChunks.NONE, threads),
                             LocalTargets.NONE).where(ref))
                     .isInstanceOf(Message.Failed.class);
         }

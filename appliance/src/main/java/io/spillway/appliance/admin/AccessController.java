@@ -30,7 +30,6 @@ import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
@@ -39,6 +38,7 @@ import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.identity.IdentityAdministration;
 import io.spillway.identity.credential.Authenticator;
 import org.jspecify.annotations.Nullable;
+
 /** Explains S3 access. */
 @Controller("/v1/access")
 @ExecuteOn(TaskExecutors.BLOCKING)
@@ -72,7 +72,7 @@ public class AccessController {
             @Nullable @QueryValue String action, @Nullable @QueryValue String accessKey,
             @Nullable @QueryValue String context) throws ObjectStoreException {
         try {
-            var explanation = new AccessExplanation(cluster.directory(), new ContainerName(bucket),
+            var explanation = new AccessExplanation(cluster.directory(), RequestNamespace.bucket(bucket),
                     given(key).map(ObjectKey::new));
             AccessAnswer.Decision decision = null;
             if (given(action).isPresent()) {

@@ -166,6 +166,7 @@ public final class AccessFilter implements Ordered {
     private void audit(HttpRequest<?> request, String caller, HttpResponse<?> response) {
         Map<String, String> subject = new TreeMap<>();
         request.getAttribute(ACCOUNT, String.class).ifPresent(account -> subject.put("account", account));
+        RequestNamespace.of(request).ifPresent(namespace -> subject.put("namespace", namespace.name().value()));
         request.getBody().ifPresent(body -> name(body, subject));
         if (response.code() < HttpStatus.BAD_REQUEST.getCode()) {
             response.getBody().ifPresent(body -> name(body, subject));

@@ -40,14 +40,15 @@ public class BackupController {
         if (target == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "a backup needs a target");
         }
-        return answer(runs.begin(target));
+        return answer(runs.begin(RequestNamespace.qualify(target)));
     }
 
     /** The last few backups since the start, newest first. */
     @Get
     @Needs(Role.VIEWER)
     List<BackupAnswer> list() {
-        return runs.list().stream().map(BackupController::answer).toList();
+        return runs.list().stream()
+                .filter(run -> RequestNamespace.contains(run.target())).map(BackupController::answer).toList();
     }
 
     /** How a backup goes; the last few are known. */

@@ -16,7 +16,6 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.api.account.ContainerQuota;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -41,8 +40,8 @@ public class BucketController {
     @Get("/buckets")
     @Needs(Role.VIEWER)
     BucketsAnswer buckets(@Nullable @QueryValue String after) throws ObjectStoreException {
-        List<ContainerEntry> page = history.buckets(
-                Optional.ofNullable(after).map(name -> Parameter.read(ContainerName::new, name)), PAGE + 1);
+        List<ContainerEntry> page = history.buckets(RequestNamespace.current(),
+                Optional.ofNullable(after).map(RequestNamespace::bucket), PAGE + 1);
         List<BucketsAnswer.Bucket> buckets = new ArrayList<>();
         for (ContainerEntry bucket : page.subList(0, Math.min(PAGE, page.size()))) {
             buckets.add(answer(bucket));
@@ -55,7 +54,7 @@ public class BucketController {
     @Needs(Role.VIEWER)
     ListingAnswer objects(@QueryValue String bucket, @Nullable @QueryValue String prefix,
             @Nullable @QueryValue String after) throws ObjectStoreException {
-        ObjectHistory.Listing listing = history.list(Parameter.read(ContainerName::new, bucket),
+        ObjectHistory.Listing listing = history.list(RequestNamespace.bucket(bucket),
                 prefix == null ? "" : prefix,
                 Optional.ofNullable(after).map(key -> Parameter.read(ObjectKey::new, key)), PAGE);
         return new ListingAnswer(listing.objects().stream().map(BucketController::answer).toList(),

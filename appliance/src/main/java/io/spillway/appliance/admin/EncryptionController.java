@@ -16,7 +16,6 @@ import io.spillway.admin.RecoveryAnswer.MasterKeyAnswer;
 import io.spillway.admin.RecoveryAnswer.ShredAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupScheduler;
@@ -96,7 +95,7 @@ public class EncryptionController {
     @Post("/accounts/{name}/shreds")
     @Needs(Role.OPERATOR)
     ShredAnswer shred(String name) throws IOException, TierException, ObjectStoreException {
-        List<String> left = changes.shred(Parameter.read(AccountName::new, name)).left();
+        List<String> left = changes.shred(RequestNamespace.account(name)).left();
         // The backups of its buckets went with the key. Where none begins now, the daily one follows.
         List<String> _ = backUpEverywhere();
         return new ShredAnswer(name, left, targets.list().stream().map(target -> target.record().name())

@@ -38,7 +38,7 @@ public class EvacuationController {
     @Needs(Role.VIEWER)
     EvacuationAnswer look(@PathVariable String target, @Nullable @QueryValue String to)
             throws TierException, ObjectStoreException {
-        return answer(evacuations.look(target, Optional.ofNullable(to)), to);
+        return answer(evacuations.look(RequestNamespace.qualify(target), Optional.ofNullable(to).map(RequestNamespace::qualify)), to);
     }
 
     /** Begins to move everything in {@code target} to the target {@code to}; pauses that, or lets it go on. */
@@ -49,15 +49,15 @@ public class EvacuationController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "name the target to evacuate and the destination target");
         }
-        return answer(evacuations.set(wanted.target(),
-                new Evacuation(wanted.to(), Boolean.TRUE.equals(wanted.paused()))), null);
+        return answer(evacuations.set(RequestNamespace.qualify(wanted.target()),
+                new Evacuation(RequestNamespace.qualify(wanted.to()), Boolean.TRUE.equals(wanted.paused()))), null);
     }
 
     /** Calls it off. What has moved stays there, unless a rule still names the former target. */
     @Delete("/{target}")
     @Needs(Role.OPERATOR)
     void stop(@PathVariable String target) throws TierException {
-        evacuations.stop(target);
+        evacuations.stop(RequestNamespace.qualify(target));
     }
 
     private static EvacuationAnswer answer(Evacuations.Look look, @Nullable String to) {

@@ -22,7 +22,6 @@ import io.spillway.admin.ExpiredAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -70,7 +69,7 @@ public class ExpiredController {
     @Needs(Role.VIEWER)
     List<ExpiredAnswer.Aside> buckets() throws ObjectStoreException {
         List<ExpiredAnswer.Aside> buckets = new ArrayList<>();
-        List<ContainerEntry> page = history.buckets(Optional.empty(), PAGE);
+        List<ContainerEntry> page = history.buckets(RequestNamespace.current(), Optional.empty(), PAGE);
         while (!page.isEmpty()) {
             for (ContainerEntry bucket : page) {
                 Expiry.Aside aside = expiry.aside(bucket.ref());
@@ -78,13 +77,13 @@ public class ExpiredController {
                     buckets.add(new ExpiredAnswer.Aside(bucket.name().value(), aside.versions(), aside.bytes()));
                 }
             }
-            page = history.buckets(Optional.of(page.getLast().name()), PAGE);
+            page = history.buckets(RequestNamespace.current(), Optional.of(page.getLast().name()), PAGE);
         }
         return buckets;
     }
 
     private ContainerRef container(String bucket) throws ObjectStoreException {
-        return recalls.bucket(Parameter.read(ContainerName::new, bucket)).ref();
+        return recalls.bucket(RequestNamespace.bucket(bucket)).ref();
     }
 
     /** The next ones whose keys begin with the prefix, from where the page before says. */

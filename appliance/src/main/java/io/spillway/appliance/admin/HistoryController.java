@@ -13,7 +13,6 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -44,7 +43,7 @@ public class HistoryController {
     @Needs(Role.VIEWER)
     HistoryAnswer history(@QueryValue String bucket, @QueryValue String key, @Nullable @QueryValue String version)
             throws ObjectStoreException {
-        ObjectHistory.Story story = history.of(Parameter.read(ContainerName::new, bucket),
+        ObjectHistory.Story story = history.of(RequestNamespace.bucket(bucket),
                 Parameter.read(ObjectKey::new, key), Optional.ofNullable(version).map(
                         id -> Parameter.read(VersionId::parse, id)));
         return new HistoryAnswer(story.latest().map(HistoryController::transition).orElse(null),

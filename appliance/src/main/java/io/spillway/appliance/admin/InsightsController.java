@@ -42,12 +42,12 @@ public class InsightsController {
     @Needs(Role.VIEWER)
     InsightsAnswer insights(@Nullable @QueryValue String bucket) throws ObjectStoreException {
         Optional<ContainerName> name = Optional.ofNullable(bucket)
-                .map(text -> Parameter.read(ContainerName::new, text));
+                .map(RequestNamespace::bucket);
         if (name.isPresent()) {
             // Throws if the bucket does not exist.
             var _ = quotas.bucket(name.get());
         }
-        return switch (insights.of(name)) {
+        return switch (insights.of(new Insights.Selection(RequestNamespace.current(), name))) {
             case State.Done<Report>(Report report) -> answer("done", total(report).objects(), report, bucket);
             case State.Looking<Report>(long scanned, Optional<Report> previous) ->
                 previous.map(report -> answer("running", scanned, report, bucket))

@@ -25,8 +25,6 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
-import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.policy.DurationText;
 
@@ -48,7 +46,8 @@ public class KeyController {
     @Get
     @Needs(Role.VIEWER)
     List<KeyAnswer> list() {
-        return keys.list().stream().map(this::answer).toList();
+        return keys.list().stream()
+                .filter(entry -> RequestNamespace.contains(entry.account())).map(this::answer).toList();
     }
 
     /** Makes a key, and its account if that is new. */
@@ -56,9 +55,9 @@ public class KeyController {
     @Needs(Role.OPERATOR)
     NewKeyAnswer create(@Body NewKey request) {
         KeyRights rights = Parameter.read(bucket -> new KeyRights(request.access(),
-                bucket.isEmpty() ? Optional.empty() : Optional.of(new ContainerName(bucket)),
+                bucket.isEmpty() ? Optional.empty() : Optional.of(RequestNamespace.bucket(bucket)),
                 request.prefix() == null ? "" : request.prefix()), request.bucket() == null ? "" : request.bucket());
-        AccessKey key = generator.next(Parameter.read(AccountName::new, request.account())).with(rights);
+        AccessKey key = generator.next(RequestNamespace.account(request.account())).with(rights);
         Optional<Instant> end = Optional.ofNullable(request.expires()).map(this::in);
         change(() -> keys.add(key, end));
         return made(key);
@@ -104,7 +103,8 @@ public class KeyController {
     }
 
     private KeyEntry find(String id) {
-        return keys.list().stream().filter(entry -> entry.id().equals(id)).findFirst()
+        return keys.list().stream()
+                .filter(entry -> RequestNamespace.contains(entry.account())).filter(entry -> entry.id().equals(id)).findFirst()
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                         "there is no access key " + id + "; \"spillway key list\" shows all"));
     }

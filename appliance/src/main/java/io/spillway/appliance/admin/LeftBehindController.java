@@ -23,6 +23,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Expiry.Position;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.replication.failover.DivergentChanges;
 import io.spillway.replication.failover.DivergentWrites;
 import io.spillway.replication.failover.DivergentWrites.Decided;
@@ -37,10 +38,10 @@ import io.spillway.tiering.TierException;
 @Controller("/v1/site/left-behind")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class LeftBehindController {
-    private final Optional<SitePair> pair;
+    private final Optional<SitePairs> pairs;
 
-    LeftBehindController(Optional<SitePair> pair) {
-        this.pair = pair;
+    LeftBehindController(Optional<SitePairs> pairs) {
+        this.pairs = pairs;
     }
 
     /** What this site has, and what the other one has if clients write here. */
@@ -64,7 +65,7 @@ public class LeftBehindController {
         List<ContainerName> unheard = new ArrayList<>();
         if (from == null) {
             unheard.addAll(done(left -> left.unheard(wanted)));
-            unheard.addAll(done(_ -> pair.orElseThrow().uncompared()).stream()
+            unheard.addAll(done(_ -> pair().orElseThrow().uncompared()).stream()
                     .filter(name -> wanted.bucket().map(name::equals).orElse(true)).toList());
         }
         return new LeftBehindAnswer(page.objects().stream().map(left -> new LeftBehindAnswer.Left(left.here(),
@@ -117,7 +118,7 @@ public class LeftBehindController {
 
     private static DivergenceQuery wanted(Chosen chosen) {
         return new DivergenceQuery(
-                Optional.ofNullable(chosen.bucket()).map(text -> Parameter.read(ContainerName::new, text)),
+                Optional.ofNullable(chosen.bucket()).map(RequestNamespace::bucket),
                 Optional.ofNullable(chosen.key()).map(text -> Parameter.read(ObjectKey::new, text)),
                 Optional.ofNullable(chosen.prefix()).orElse(""),
                 Optional.ofNullable(chosen.version()).map(text -> Parameter.read(VersionId::new, text)));
@@ -133,7 +134,7 @@ public class LeftBehindController {
         if (parts.length != 4) {
             throw new IllegalArgumentException("\"" + text + "\" is not a valid page cursor");
         }
-        return new DivergenceCursor(parts[0].equals("here"), new ContainerName(parts[1]),
+        return new DivergenceCursor(parts[0].equals("here"), RequestNamespace.bucket(parts[1]),
                 new Position(new ObjectKey(parts[3]), new VersionId(parts[2])));
     }
 
@@ -156,9 +157,13 @@ public class LeftBehindController {
 
     private <T> T done(Work<T> work) throws TierException {
         try {
-            return work.on(pair.orElseThrow(SiteController::withoutSites).leftBehind());
+            return work.on(pair().orElseThrow(SiteController::withoutSites).leftBehind());
         } catch (IOException | ObjectStoreException e) {
             throw new TierException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private Optional<SitePair> pair() {
+        return pairs.map(all -> all.of(RequestNamespace.current()));
     }
 }

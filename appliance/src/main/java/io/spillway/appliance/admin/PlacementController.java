@@ -29,7 +29,6 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
@@ -80,7 +79,7 @@ public class PlacementController {
     @Needs(Role.VIEWER)
     PlacementAnswer placement(@QueryValue String bucket, @QueryValue String key, @Nullable @QueryValue String version)
             throws ObjectStoreException {
-        ObjectRef current = ObjectRef.current(Parameter.read(ContainerName::new, bucket),
+        ObjectRef current = ObjectRef.current(RequestNamespace.bucket(bucket),
                 Parameter.read(ObjectKey::new, key));
         ObjectRef asked = version == null ? current : current.at(Parameter.read(VersionId::parse, version));
         return answer(view.explain(context(), asked));
@@ -90,7 +89,7 @@ public class PlacementController {
     @Post("/download")
     @Needs(Role.OPERATOR)
     PlacementAnswer.Download download(@Body Wanted wanted) throws ObjectStoreException {
-        ObjectRef object = ObjectRef.current(Parameter.read(ContainerName::new, String.valueOf(wanted.bucket())),
+        ObjectRef object = ObjectRef.current(RequestNamespace.bucket(String.valueOf(wanted.bucket())),
                 Parameter.read(ObjectKey::new, String.valueOf(wanted.key())));
         Instant now = clock.instant();
         AccountName account = view.explain(context(), object).account();

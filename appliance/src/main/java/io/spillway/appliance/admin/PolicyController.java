@@ -32,6 +32,7 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
@@ -83,7 +84,7 @@ public class PolicyController {
     @Post("/check")
     @Needs(Role.VIEWER)
     CheckAnswer check(@Body PolicyText policy) {
-        return switch (policies.check(policy.text() == null ? "" : policy.text())) {
+        return switch (policies.check(RequestNamespace.current(), policy.text() == null ? "" : policy.text())) {
             case CheckResult.Rejected(List<Problem> problems) ->
                 new CheckAnswer(false, null, List.of(), problems.stream().map(PolicyController::answer).toList());
             case CheckResult.Accepted(Policy accepted) -> {
@@ -100,7 +101,8 @@ public class PolicyController {
     @Get
     @Needs(Role.VIEWER)
     List<PolicyAnswer> list() {
-        return records.list().stream().map(this::answer).toList();
+        return records.list().stream()
+                .filter(record -> RequestNamespace.contains(record.policy())).map(this::answer).toList();
     }
 
     /** The buckets to which S3 clients have given lifecycle rules, and what those do now. */
@@ -110,6 +112,9 @@ public class PolicyController {
         List<LifecycleAnswer> answers = new ArrayList<>();
         Instant next = runs.next(BucketLifecycles.NAME).orElse(clock.instant());
         for (ContainerEntry bucket : policies.lifecycles().buckets()) {
+            if (!RequestNamespace.contains(bucket.account())) {
+                continue;
+            }
             List<LifecycleAnswer.Rule> rules = new ArrayList<>();
             String problem = null;
             try {
@@ -155,7 +160,7 @@ public class PolicyController {
     @Needs(Role.VIEWER)
     List<PolicyAnswer.Version> versions(@PathVariable String policy) {
         return LongStream.iterate(inForce(policy).number(), number -> number > 0, number -> number - 1)
-                .limit(MOST_VERSIONS).mapToObj(number -> records.find(policy, number)).flatMap(Optional::stream)
+                .limit(MOST_VERSIONS).mapToObj(number -> records.find(RequestNamespace.policy(policy), number)).flatMap(Optional::stream)
                 .map(record -> new PolicyAnswer.Version(record.number(), record.registered(), record.text())).toList();
     }
 
@@ -177,7 +182,7 @@ public class PolicyController {
             LifecycleConversion.Converted converted = LifecycleConversion.convert(
                     lifecycle.xml() == null ? "" : lifecycle.xml(),
                     lifecycle.policy() == null ? "lifecycle" : lifecycle.policy(),
-                    lifecycle.buckets() == null ? List.of("*") : lifecycle.buckets(), policies::targetFor);
+                    lifecycle.buckets() == null ? List.of("*") : lifecycle.buckets(), name -> NamespaceName.local(policies.targetFor(RequestNamespace.current(), name)));
             return new PolicyAnswer.Written(converted.text(), converted.leftOut());
         } catch (LifecycleConversion.NoLifecycleException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
@@ -188,14 +193,14 @@ public class PolicyController {
     @Post("/{policy}/pause")
     @Needs(Role.AUTHOR)
     PolicyAnswer pause(@PathVariable String policy) throws TierException {
-        runs.pause(policy);
+        runs.pause(RequestNamespace.policy(policy));
         return show(policy);
     }
 
     @Post("/{policy}/resume")
     @Needs(Role.AUTHOR)
     PolicyAnswer resume(@PathVariable String policy) throws TierException {
-        runs.resume(policy);
+        runs.resume(RequestNamespace.policy(policy));
         return show(policy);
     }
 
@@ -203,14 +208,14 @@ public class PolicyController {
     @Get("/{policy}/runs")
     @Needs(Role.VIEWER)
     List<RunAnswer> history(@PathVariable String policy) {
-        return runs.history(policy).stream().map(run -> answer(run, IntentCounts.NONE, null, List.of())).toList();
+        return runs.history(RequestNamespace.policy(policy)).stream().map(run -> answer(run, IntentCounts.NONE, null, List.of())).toList();
     }
 
     /** Runs it now; {@code note} says what that waits for, if it does. */
     @Post("/{policy}/runs")
     @Needs(Role.AUTHOR)
     AskedAnswer run(@PathVariable String policy, @Body NewRun request) throws TierException {
-        PolicyScheduler.Asked asked = runs.ask(policy, Parameter.instant(request.at()));
+        PolicyScheduler.Asked asked = runs.ask(RequestNamespace.policy(policy), Parameter.instant(request.at()));
         String note = asked.behind().map(before -> "run " + before.number() + " of the policy is still running; run "
                 + asked.run().number() + " follows it").orElse(asked.joined()
                         ? "run " + asked.run().number() + " was waiting already and is taken"
@@ -237,7 +242,7 @@ public class PolicyController {
         IntentCounts counts = version.isEmpty() || settled ? counts(found) : runs.lastCounts(found, version.get());
         List<String> waitsFor = new ArrayList<>();
         if (!settled || counts.byRule().values().stream().anyMatch(states -> states.containsKey(PLANNED))) {
-            policies.newest(policy).ifPresent(newest -> waitsFor.addAll(times(newest.policy())));
+            policies.newest(RequestNamespace.policy(policy)).ifPresent(newest -> waitsFor.addAll(times(newest.policy())));
         }
         if (!settled) {
             engine.alarms().stream().filter(alarm -> alarm.subject().startsWith("target "))
@@ -265,12 +270,12 @@ public class PolicyController {
     }
 
     private PolicyRecord inForce(String policy) {
-        return records.newest(policy).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+        return records.newest(RequestNamespace.policy(policy)).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "no policy \"" + policy + "\" is in force; spillway policy list shows which are"));
     }
 
     private PolicyRunRecord find(String policy, long run) {
-        return runs.find(policy, run).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+        return runs.find(RequestNamespace.policy(policy), run).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "there is no run " + run + " of policy " + policy + "; its last 100 are known"));
     }
 
@@ -355,11 +360,15 @@ public class PolicyController {
     @Serdeable
     record Whose(@Nullable String account, @Nullable String bucket) {
         Optional<AccountName> owner() {
-            return Optional.ofNullable(account).map(name -> Parameter.read(AccountName::new, name));
+            if (account == null && bucket == null && !RequestNamespace.current().isDefault()) {
+                throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                        "this would affect the lifecycle rules of all namespaces; name an account or a bucket");
+            }
+            return Optional.ofNullable(account).map(RequestNamespace::account);
         }
 
         Optional<ContainerName> named() {
-            return Optional.ofNullable(bucket).map(name -> Parameter.read(ContainerName::new, name));
+            return Optional.ofNullable(bucket).map(RequestNamespace::bucket);
         }
     }
 

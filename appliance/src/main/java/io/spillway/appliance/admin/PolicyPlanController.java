@@ -28,7 +28,6 @@ import io.spillway.admin.PlanAnswer.ObjectsAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy;
@@ -38,6 +37,7 @@ import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.due.Outlook.Due;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.tier.plan.PolicyPlan.Amount;
 import io.spillway.tier.plan.PolicyPlan.Effect;
 import io.spillway.tier.plan.PolicyPlan.Found;
@@ -54,10 +54,10 @@ import io.spillway.tiering.policy.PolicyRegistry;
 public class PolicyPlanController {
     private final PolicyRegistry policies;
     private final PolicyPlans plans;
-    private final Optional<SitePair> site;
+    private final Optional<SitePairs> pairs;
 
-    PolicyPlanController(PolicyRegistry policies, PolicyPlans plans, Optional<SitePair> site) {
-        this.site = site;
+    PolicyPlanController(PolicyRegistry policies, PolicyPlans plans, Optional<SitePairs> pairs) {
+        this.pairs = pairs;
         this.policies = policies;
         this.plans = plans;
     }
@@ -67,14 +67,14 @@ public class PolicyPlanController {
     @Needs(Role.AUTHOR)
     PlanAnswer plan(@Body Change change) throws TierException, ObjectStoreException {
         if (change.remove() != null && change.text() == null) {
-            return answer(plans.planEnd(change.remove()));
+            return answer(plans.planEnd(RequestNamespace.policy(change.remove())));
         }
         if (change.text() == null || change.remove() != null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "give either the text of a policy, or the name of one to remove");
         }
         return answer(
-                plans.plan(accepted(policies.check(change.text())), change.text(), Parameter.instant(change.at())));
+                plans.plan(accepted(policies.check(RequestNamespace.current(), change.text())), change.text(), Parameter.instant(change.at())));
     }
 
     public static Policy accepted(CheckResult checked) throws TierException {
@@ -101,7 +101,7 @@ public class PolicyPlanController {
         Planned planned = find(plan);
         List<String> last = new ArrayList<>();
         List<Effect> effects = planned.change().plan().effects(
-                Optional.ofNullable(bucket).map(name -> Parameter.read(ContainerName::new, name)),
+                Optional.ofNullable(bucket).map(RequestNamespace::bucket),
                 Optional.ofNullable(after).map(key -> Parameter.read(ObjectKey::new, key)),
                 (container, key) -> last.addAll(List.of(container.value(), key.value())));
         return new ObjectsAnswer(effects.stream().map(effect -> answer(planned, effect)).toList(),
@@ -117,6 +117,7 @@ public class PolicyPlanController {
             throw new TierException(
                     "nothing was changed, because the text was edited after it was planned; wait until it is planned again");
         }
+        Optional<SitePair> site = pairs.flatMap(all -> all.find(RequestNamespace.current()));
         Set<ContainerRef> replicated = site.map(SitePair::chosen).orElse(Set.of());
         plans.apply(planned);
         if (site.isPresent()) {
@@ -144,7 +145,8 @@ public class PolicyPlanController {
     record Seen(@Nullable String text) {}
 
     public Planned find(String plan) {
-        return plans.find(plan).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+        return plans.find(plan)
+                .filter(planned -> RequestNamespace.contains(planned.change().policy())).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                 "there is no plan " + plan + "; the last 16 since the start are known: plan it again"));
     }
 

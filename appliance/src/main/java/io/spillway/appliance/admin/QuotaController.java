@@ -53,7 +53,8 @@ public class QuotaController {
     @Get("/accounts")
     @Needs(Role.VIEWER)
     List<AccountAnswer> accounts() {
-        return quotas.accounts().stream().map(QuotaController::answer).toList();
+        return quotas.accounts().stream()
+                .filter(quota -> RequestNamespace.contains(quota.account())).map(QuotaController::answer).toList();
     }
 
     /** Changes the limits that the body names; the others stay. */
@@ -61,7 +62,7 @@ public class QuotaController {
     @Needs(Role.OPERATOR)
     AccountAnswer limitAccount(String name, @Body Map<String, String> limits) throws ObjectStoreException {
         try {
-            return answer(quotas.limit(Parameter.read(AccountName::new, name), changes(limits, "default")));
+            return answer(quotas.limit(RequestNamespace.account(name), changes(limits, "default")));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND, e.getMessage());
         }
@@ -73,6 +74,7 @@ public class QuotaController {
     List<UsageAnswer> usage() {
         Optional<Map<ContainerName, Map<String, Long>>> away = census.latest().map(Count::buckets);
         return quotas.usages().stream()
+                .filter(bucket -> RequestNamespace.contains(bucket.account()))
                 .map(bucket -> answer(bucket, away.map(all -> all.getOrDefault(bucket.bucket(), Map.of())))).toList();
     }
 
@@ -93,7 +95,7 @@ public class QuotaController {
     @Delete("/accounts/{name}")
     @Needs(Role.OPERATOR)
     RemovedAccountAnswer removeAccount(String name) {
-        AccountName account = Parameter.read(AccountName::new, name);
+        AccountName account = RequestNamespace.account(name);
         try {
             return new RemovedAccountAnswer(name, keys.removeAccount(account));
         } catch (IllegalArgumentException e) {
@@ -112,7 +114,7 @@ public class QuotaController {
     @Get("/buckets/{name}/quota")
     @Needs(Role.VIEWER)
     BucketAnswer bucket(String name) throws ObjectStoreException {
-        return answer(name, quotas.bucket(Parameter.read(ContainerName::new, name)));
+        return answer(name, quotas.bucket(RequestNamespace.bucket(name)));
     }
 
     /** Changes the limits that the body names, objects or bytes; the other stays. */
@@ -121,7 +123,7 @@ public class QuotaController {
     BucketAnswer limitBucket(String name, @Body Map<String, String> limits) throws ObjectStoreException {
         try {
             return answer(name,
-                    quotas.limit(Parameter.read(ContainerName::new, name), changes(limits, "none")));
+                    quotas.limit(RequestNamespace.bucket(name), changes(limits, "none")));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, e.getMessage());
         }

@@ -40,7 +40,7 @@ public class RecallController {
     @Post
     @Needs(Role.AUTHOR)
     RecallAnswer recall(@Body Wanted wanted) throws ObjectStoreException {
-        ContainerName bucket = Parameter.read(ContainerName::new, wanted.bucket());
+        ContainerName bucket = RequestNamespace.bucket(wanted.bucket());
         if (wanted.prefix() != null && wanted.key() == null) {
             return page(bucket, wanted.prefix(), wanted);
         }

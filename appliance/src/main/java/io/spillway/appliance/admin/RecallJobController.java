@@ -20,7 +20,6 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.RecallJobAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -58,10 +57,10 @@ public class RecallJobController {
     private RecallSelection selection(Wanted wanted) throws ObjectStoreException {
         Optional<ContainerEntry> bucket = wanted.bucket() == null
                 ? Optional.empty()
-                : Optional.of(recalls.bucket(Parameter.read(ContainerName::new, wanted.bucket())));
+                : Optional.of(recalls.bucket(RequestNamespace.bucket(wanted.bucket())));
         try {
-            return new RecallSelection(bucket, wanted.prefix() == null ? "" : wanted.prefix(),
-                    Optional.ofNullable(wanted.policy()), Optional.ofNullable(wanted.rule()),
+            return new RecallSelection(RequestNamespace.current(), bucket, wanted.prefix() == null ? "" : wanted.prefix(),
+                    Optional.ofNullable(wanted.policy()).map(RequestNamespace::policy), Optional.ofNullable(wanted.rule()),
                     Parameter.instant(wanted.since()), Parameter.instant(wanted.before()),
                     wanted.tags() == null ? List.of() : wanted.tags(), wanted.stays() != null);
         } catch (IllegalArgumentException e) {
@@ -88,7 +87,7 @@ public class RecallJobController {
     @Get
     @Needs(Role.VIEWER)
     List<RecallJobAnswer> list() {
-        return recalls.jobs().list().stream().map(this::answer).toList();
+        return recalls.jobs().list().stream().filter(job -> job.selection().namespace().equals(RequestNamespace.current())).map(this::answer).toList();
     }
 
     /** How a recall goes. */

@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +47,7 @@ public class SimulationController {
         if (question.text() == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give the text of a policy");
         }
-        return answer(bills.begin(question.text(), question.request()));
+        return answer(bills.begin(RequestNamespace.current(), question.text(), question.request()));
     }
 
     /** How far a bill is, and what it says. */
@@ -110,7 +111,11 @@ public class SimulationController {
                 throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give at most " + MOST_TARGETS + " targets");
             }
             double more = share("growth", growth);
-            return new BillRequest(targets == null ? Map.of() : targets, Optional.ofNullable(staying), share("readRate",
+            Map<String, String> places = new HashMap<>();
+            if (targets != null) {
+                targets.forEach((name, place) -> places.put(RequestNamespace.qualify(name), place));
+            }
+            return new BillRequest(places, Optional.ofNullable(staying), share("readRate",
                     readRate), more == 0 ? new Growth.None() : new Growth.Monthly(more), Parameter.instant(until),
                     Optional.ofNullable(prices), speed == null ? 0 : Math.max(0, speed));
         }

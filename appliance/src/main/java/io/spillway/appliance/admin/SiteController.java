@@ -31,8 +31,10 @@ import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
@@ -44,11 +46,11 @@ import org.jspecify.annotations.Nullable;
 @Controller
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class SiteController {
-    private final Optional<SitePair> pair;
+    private final Optional<SitePairs> pairs;
     private final SiteHistory history;
 
-    SiteController(Optional<SitePair> pair, SiteHistory history) {
-        this.pair = pair;
+    SiteController(Optional<SitePairs> pairs, SiteHistory history) {
+        this.pairs = pairs;
         this.history = history;
     }
 
@@ -56,8 +58,8 @@ public class SiteController {
     @Get("/v1/site")
     @Needs(Role.VIEWER)
     SiteAnswer status() {
-        long left = pair.flatMap(SitePair::lag).map(ReplicationLag::left).orElse(0L);
-        return pair.flatMap(SitePair::status).map(status -> answer(status, left))
+        long left = pair().flatMap(SitePair::lag).map(ReplicationLag::left).orElse(0L);
+        return pair().flatMap(SitePair::status).map(status -> answer(status, left))
                 .orElse(new SiteAnswer("ALONE", null, null, 0, List.of(), null, null, List.of(), List.of(),
                         List.of(), null, 0));
     }
@@ -112,7 +114,7 @@ public class SiteController {
     @Needs(Role.OPERATOR)
     SiteAnswer replicate(@Body Replicated buckets) throws TierException {
         List<String> strict = patterns("--strict", buckets.strict());
-        List<String> again = Optional.ofNullable(buckets.again()).orElse(List.of());
+        List<String> again = Optional.ofNullable(buckets.again()).orElse(List.of()).stream().map(RequestNamespace::qualify).toList();
         List<String> added = patterns("add", buckets.add());
         if (buckets.patterns() != null && !added.isEmpty()) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
@@ -145,7 +147,7 @@ public class SiteController {
     @Needs(Role.OPERATOR)
     SiteAnswer end(@Body Ended ended) throws TierException {
         done(pair -> {
-            pair.end(Optional.ofNullable(ended.buckets()).orElse(List.of()));
+            pair.end(Optional.ofNullable(ended.buckets()).orElse(List.of()).stream().map(RequestNamespace::qualify).toList());
             return true;
         });
         return status();
@@ -153,6 +155,7 @@ public class SiteController {
 
     private static List<String> patterns(String option, @Nullable List<String> texts) {
         return Optional.ofNullable(texts).orElse(List.of()).stream()
+                .map(RequestNamespace::qualify).map(NamespaceName::local)
                 .map(text -> Parameter.read(pattern -> pattern(option, pattern), text)).toList();
     }
 
@@ -200,7 +203,7 @@ public class SiteController {
         ProofAnswer certificate = new ProofAnswer(proof.at(), proof.site(), proof.equal(), ProofAnswer.COMPARED,
                 proof.buckets().stream().map(bucket -> new ProvenAnswer(bucket.name(), bucket.position(),
                         bucket.slots(), bucket.bytes(), bucket.mended(), bucket.late())).toList());
-        history.keep(certificate);
+        history.in(RequestNamespace.current()).keep(certificate);
         return certificate;
     }
 
@@ -208,7 +211,7 @@ public class SiteController {
     @Get("/v1/site/history")
     @Needs(Role.VIEWER)
     SiteHistoryAnswer history() {
-        return history.answer();
+        return history.in(RequestNamespace.current()).answer();
     }
 
     /** Has the site that follows prove that it could take the writes. It goes on following. */
@@ -220,7 +223,7 @@ public class SiteController {
                 drill.took().toMillis(), drill.keys(),
                 drill.buckets().stream().map(bucket -> new DrilledAnswer(bucket.name(), bucket.tried(), bucket.read(),
                         bucket.bytes(), bucket.problems())).toList());
-        history.keep(certificate);
+        history.in(RequestNamespace.current()).keep(certificate);
         return certificate;
     }
 
@@ -238,7 +241,7 @@ public class SiteController {
     @Get("/health/primary")
     @Needs(Role.ANYONE)
     HttpResponse<Map<String, String>> primary() {
-        return pair.map(SitePair::isPrimary).orElse(true)
+        return pair().map(SitePair::isPrimary).orElse(true)
                 ? HttpResponse.ok(Map.of("status", "primary"))
                 : HttpResponse.<Map<String, String>>status(HttpStatus.SERVICE_UNAVAILABLE)
                         .body(Map.of("status", "clients write at the other site"));
@@ -256,7 +259,7 @@ public class SiteController {
 
     private <T> T done(Work<T> work) throws TierException {
         try {
-            return work.on(pair.orElseThrow(SiteController::withoutSites));
+            return work.on(pair().orElseThrow(SiteController::withoutSites));
         } catch (IOException | IllegalStateException e) {
             throw new TierException(String.valueOf(e.getMessage()), e);
         }
@@ -326,4 +329,8 @@ public class SiteController {
     /** @param lost whether the other site is gone and is not asked */
     @Serdeable
     record Promotion(@Nullable Boolean lost) {}
+
+    private Optional<SitePair> pair() {
+        return pairs.map(all -> all.of(RequestNamespace.current()));
+    }
 }

@@ -8,17 +8,22 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.spillway.admin.SiteAnswer.DrillAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.ReplicatedFile;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.replication.status.ReplicationLag;
 
 /**
@@ -40,23 +45,41 @@ public final class SiteHistory {
     private final Certificates<ProofAnswer> proofs;
     private final Certificates<DrillAnswer> drills;
     private final InstantSource clock;
+    private final Function<NamespaceName, SiteHistory> opener;
+    private final Map<NamespaceName, SiteHistory> others = new ConcurrentHashMap<>();
     private List<LagAnswer> lag = new ArrayList<>();
     private Duration each = LOOK;
     private Instant saved = Instant.EPOCH;
 
     /** @param folder gets a copy of the reports */
     public SiteHistory(KeptTexts texts, Path folder, InstantSource clock) {
-        this.proofs = new Certificates<>(texts, folder.resolve("site-certificates.jsonl"), ProofAnswer.class,
+        this(texts, folder, clock, NamespaceName.DEFAULT);
+    }
+
+    private SiteHistory(KeptTexts texts, Path folder, InstantSource clock, NamespaceName namespace) {
+        this.opener = other -> new SiteHistory(texts, folder, clock, other);
+        this.proofs = new Certificates<>(texts, folder.resolve(namespace.qualify("site-certificates.jsonl")), ProofAnswer.class,
                 proof -> proof.buckets().size());
-        this.drills = new Certificates<>(texts, folder.resolve("site-drills.jsonl"), DrillAnswer.class,
+        this.drills = new Certificates<>(texts, folder.resolve(namespace.qualify("site-drills.jsonl")), DrillAnswer.class,
                 drill -> drill.buckets().size());
         this.clock = clock;
-        this.savedLag = new ReplicatedFile(texts, "site/lag");
+        this.savedLag = new ReplicatedFile(texts, "site/" + namespace.qualify("lag"));
+    }
+
+    /** The history of a namespace's pairing. Call it on that of the default namespace. */
+    SiteHistory in(NamespaceName namespace) {
+        return namespace.isDefault() ? this : others.computeIfAbsent(namespace, opener);
     }
 
     /** Samples the replication lag until the returned task is closed. */
-    public PeriodicTask watch(SitePair pair) {
-        return PeriodicTask.of("lag-history", LOOK, () -> sample(pair.lag(), pair.site().isPresent())).startNow();
+    public PeriodicTask watch(SitePairs pairs) {
+        return PeriodicTask.of("lag-history", LOOK, () -> {
+            Map<NamespaceName, SitePair> running = pairs.running();
+            others.keySet().retainAll(running.keySet());
+            for (Map.Entry<NamespaceName, SitePair> pair : running.entrySet()) {
+                in(pair.getKey()).sample(pair.getValue().lag(), pair.getValue().site().isPresent());
+            }
+        }).startNow();
     }
 
     /** @param now empty unless this node is the leader of a paired site */

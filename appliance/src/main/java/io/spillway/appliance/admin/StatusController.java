@@ -22,6 +22,7 @@ import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.tier.alarm.Alarm;
@@ -76,21 +77,25 @@ public class StatusController {
         Map<String, Moves> today = moves.today();
         List<Alarm> alarms = new ActiveAlarms(engine, targets, keys, clock).list(status, count);
         long lost = count.map(TierStatistics.Count::lostBytes).orElse(0L);
-        long away = count.stream().flatMap(counted -> counted.targets().values().stream())
+        long away = count.stream().flatMap(counted -> counted.targets().entrySet().stream())
+                .filter(target -> RequestNamespace.contains(target.getKey())).map(Map.Entry::getValue)
                 .mapToLong(TierStatistics.InTarget::bytesOnlyThere).sum();
-        long all = status.accounts().stream().mapToLong(AccountUsage::bytes).sum();
+        List<AccountUsage> accounts = status.accounts().stream()
+                .filter(usage -> RequestNamespace.contains(usage.account())).toList();
+        long all = accounts.stream().mapToLong(AccountUsage::bytes).sum();
         return new StatusAnswer(facts.version(), status.cluster().toString(), facts.node().toString(),
                 facts.s3().toString(), facts.swift().map(URI::toString).orElse(null), facts.dataDirectory().toString(),
-                status.defaultStoragePolicy().toString(),
+                RequestNamespace.settings().flatMap(Namespace::storagePolicy).orElse(status.defaultStoragePolicy()).toString(),
                 Math.max(0, all - away - lost),
                 status.volumes().stream()
                         .map(volume -> new Volume(volume.node().toString(), volume.volume().toString(), volume.score(),
                                 volume.capacityBytes(), volume.freeBytes(), volume.state()))
                         .toList(),
-                status.accounts().stream().map(usage -> new Account(usage.account().toString(), usage.containers(),
+                accounts.stream().map(usage -> new Account(usage.account().toString(), usage.containers(),
                         usage.objects(), usage.bytes(), usage.usage().former())).toList(),
                 count.map(TierStatistics.Count::at).orElse(null),
-                targets.list().stream().map(target -> target(target, count, today, alarms)).toList(),
+                targets.list().stream()
+                .filter(target -> RequestNamespace.contains(target.record().name())).map(target -> target(target, count, today, alarms)).toList(),
                 count.map(counted -> counted.of(MeteredTransitions.HERE).moving()).orElse(0L),
                 today.getOrDefault(MeteredTransitions.HERE, Moves.NONE).recalled(),
                 status.tolerance()

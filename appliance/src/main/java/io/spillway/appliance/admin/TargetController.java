@@ -27,10 +27,12 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.target.Compression;
@@ -54,11 +56,11 @@ public class TargetController {
     private final PolicyRegistry policies;
     private final BackupScheduler backups;
     private final TieringEngine engine;
-    private final Optional<SitePair> pair;
+    private final Optional<SitePairs> pairs;
 
     TargetController(TargetAdministration targets, PolicyRegistry policies, BackupScheduler backups,
-            TieringEngine engine, Optional<SitePair> pair) {
-        this.pair = pair;
+            TieringEngine engine, Optional<SitePairs> pairs) {
+        this.pairs = pairs;
         this.targets = targets;
         this.policies = policies;
         this.backups = backups;
@@ -69,7 +71,8 @@ public class TargetController {
     @Get
     @Needs(Role.VIEWER)
     List<TargetAnswer> list() {
-        return targets.list().stream().map(this::answer).toList();
+        return targets.list().stream()
+                .filter(target -> RequestNamespace.contains(target.record().name())).map(this::answer).toList();
     }
 
     /** Claims a place and adds it as a target; the same place again changes its credentials and class. */
@@ -85,23 +88,23 @@ public class TargetController {
     @Post("/paces")
     @Needs(Role.OPERATOR)
     TargetAnswer pace(@Body NewPace pace) throws TierException {
-        return answer(targets.pace(pace.name() == null ? "" : pace.name(), pace.given()));
+        return answer(targets.pace(RequestNamespace.qualify(pace.name() == null ? "" : pace.name()), pace.given()));
     }
 
     /** Changes whose S3 lifecycle rules may move objects to a target; the operator's policies always may. */
     @Post("/accounts")
     @Needs(Role.OPERATOR)
     TargetAnswer accounts(@Body ChangedAccounts change) throws TierException {
-        return answer(targets.accounts(change.name() == null ? "" : change.name(),
-                change.add() == null ? List.of() : change.add(),
-                change.remove() == null ? List.of() : change.remove()));
+        return answer(targets.accounts(RequestNamespace.qualify(change.name() == null ? "" : change.name()),
+                local(change.add()),
+                local(change.remove())));
     }
 
     /** Takes a target back from another node, and begins a backup of everything there. */
     @Post("/take-overs")
     @Needs(Role.OPERATOR)
     TargetAnswer takeOver(@Body TargetName target) throws TierException, ObjectStoreException {
-        Optional<Site> writes = pair.flatMap(SitePair::site).filter(site -> site.role() == SealedSite.Role.FOLLOWS);
+        Optional<Site> writes = pairs.flatMap(all -> all.find(RequestNamespace.current())).flatMap(SitePair::site).filter(site -> site.role() == SealedSite.Role.FOLLOWS);
         if (writes.isPresent()) {
             throw new TierException("site " + writes.get().name() + " is the primary and owns target " + target.given()
                     + ". Fail over to this site first: spillway site promote");
@@ -121,9 +124,9 @@ public class TargetController {
     void remove(@PathVariable String name, @Nullable @QueryValue Boolean lost)
             throws TierException, ObjectStoreException {
         if (Boolean.TRUE.equals(lost)) {
-            targets.removeLost(name);
+            targets.removeLost(RequestNamespace.qualify(name));
         } else {
-            targets.remove(name);
+            targets.remove(RequestNamespace.qualify(name));
         }
         // Its alarms go with that look.
         engine.lookAtTargetsSoon();
@@ -135,6 +138,7 @@ public class TargetController {
     @Needs(Role.VIEWER)
     List<RetentionGapAnswer> retentionGaps() throws ObjectStoreException {
         return engine.retentionGaps().standing().stream()
+                .filter(gap -> RequestNamespace.contains(gap.target()))
                 .map(gap -> new RetentionGapAnswer(gap.bucket(), gap.target(), gap.what(), gap.remedy())).toList();
     }
 
@@ -142,8 +146,13 @@ public class TargetController {
     @Get("/{name}/garbage")
     @Needs(Role.VIEWER)
     TargetGarbage garbage(@PathVariable String name) throws TierException, ObjectStoreException {
-        TargetReferences.Left left = targets.left(name);
+        TargetReferences.Left left = targets.left(RequestNamespace.qualify(name));
         return new TargetGarbage(left.objects(), left.bytes());
+    }
+
+    /** A target's settings name accounts without the prefix of their namespace. */
+    private static List<String> local(@Nullable List<String> accounts) {
+        return accounts == null ? List.of() : accounts.stream().map(RequestNamespace::qualify).map(NamespaceName::local).toList();
     }
 
     private TargetAnswer answer(Described target) {
@@ -203,7 +212,7 @@ public class TargetController {
     @Serdeable
     public record TargetName(@Nullable String name) {
         String given() {
-            return name == null ? "" : name;
+            return RequestNamespace.qualify(name == null ? "" : name);
         }
     }
 
@@ -218,7 +227,7 @@ public class TargetController {
             if (settings != null && settings.containsValue(null)) {
                 throw new HttpStatusException(HttpStatus.BAD_REQUEST, "a setting of a target is null; leave it out");
             }
-            return new TargetRequest(name, type, settings == null ? Map.of() : settings, secrets());
+            return new TargetRequest(RequestNamespace.qualify(name), type, settings == null ? Map.of() : settings, secrets());
         }
 
         private Map<String, Secret> secrets() {

@@ -49,7 +49,7 @@ public class TargetProbeController {
     @Post("/target-probes")
     @Needs(Role.OPERATOR)
     ProbeAnswer begin(@Body NewProbe probe) throws TierException {
-        return answer(probes.begin(probe.name() == null ? "" : probe.name(),
+        return answer(probes.begin(RequestNamespace.qualify(probe.name() == null ? "" : probe.name()),
                 Boolean.TRUE.equals(probe.full()) ? TargetProbe.Depth.FULL : TargetProbe.Depth.BASIC));
     }
 

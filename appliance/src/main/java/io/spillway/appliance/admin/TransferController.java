@@ -41,21 +41,22 @@ public class TransferController {
     @Post("/imports")
     @Needs(Role.OPERATOR)
     TransferAnswer planImport(@Body WantedImport wanted) throws Refused, ObjectStoreException {
-        return TransferAnswers.of(requests.plan(wanted));
+        return TransferAnswers.of(requests.plan(RequestNamespace.current(), wanted));
     }
 
     /** Plans an export to a folder. Nothing is copied before the transfer is resumed. */
     @Post("/exports")
     @Needs(Role.OPERATOR)
     TransferAnswer planExport(@Body WantedExport wanted) throws Refused, ObjectStoreException {
-        return TransferAnswers.of(requests.plan(wanted));
+        return TransferAnswers.of(requests.plan(RequestNamespace.current(), wanted));
     }
 
     /** The open transfers and the last finished ones, newest first. */
     @Get("/transfers")
     @Needs(Role.VIEWER)
     List<TransferAnswer> list() {
-        return requests.jobs().list().stream().map(TransferAnswers::of).toList();
+        return requests.jobs().list().stream()
+                .filter(job -> RequestNamespace.contains(job.request().account())).map(TransferAnswers::of).toList();
     }
 
     /** The plan, progress and report of a transfer. */

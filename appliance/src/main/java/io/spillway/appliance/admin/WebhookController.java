@@ -19,6 +19,7 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookException;
@@ -42,18 +43,18 @@ public class WebhookController {
     @Get
     @Needs(Role.VIEWER)
     List<WebhookAnswer> list() {
-        return webhooks.list().stream().map(WebhookController::answer).toList();
+        return webhooks.list().stream()
+                .filter(standing -> RequestNamespace.contains(standing.webhook().name())).map(WebhookController::answer).toList();
     }
 
     /** Adds a webhook, or changes a known one. Buckets tell it of events when their owners say so, by S3. */
     @Post
     @Needs(Role.OPERATOR)
     WebhookAnswer add(@Body NewWebhook webhook) {
-        String name = Parameter.read(text -> text, webhook.name());
+        String name = RequestNamespace.qualify( webhook.name());
         Optional<AccountName> account = ALL.equals(webhook.account())
                 ? Optional.empty()
-                : Optional.of(Parameter.read(AccountName::new,
-                        Optional.ofNullable(webhook.account()).orElse(AccountName.DEFAULT.value())));
+                : Optional.of(RequestNamespace.account(Optional.ofNullable(webhook.account()).orElse(AccountName.DEFAULT.value())));
         return answer(Parameter.read(url -> webhooks.put(new Webhook(name, account, URI.create(url),
                 Boolean.TRUE.equals(webhook.inside()), Optional.ofNullable(webhook.token()).map(Secret::new))),
                 webhook.url()));
@@ -63,28 +64,28 @@ public class WebhookController {
     @Delete("/{name}")
     @Needs(Role.OPERATOR)
     void remove(@PathVariable String name) throws WebhookException, ObjectStoreException {
-        webhooks.remove(name);
+        webhooks.remove(RequestNamespace.qualify(name));
     }
 
     /** Sends a test event, and answers once the webhook has taken it. */
     @Post("/{name}/tests")
     @Needs(Role.OPERATOR)
     void test(@PathVariable String name) throws WebhookException {
-        webhooks.test(name);
+        webhooks.test(RequestNamespace.qualify(name));
     }
 
     /** The last events that the webhook has missed for good, newest first. */
     @Get("/{name}/failures")
     @Needs(Role.VIEWER)
     List<FailureAnswer> failures(@PathVariable String name) throws WebhookException {
-        return webhooks.missed(name).stream()
+        return webhooks.missed(RequestNamespace.qualify(name)).stream()
                 .map(event -> new FailureAnswer(event.time(), event.bucket(), event.what(), event.reason())).toList();
     }
 
     private static WebhookAnswer answer(Standing standing) {
         Webhook webhook = standing.webhook();
         return new WebhookAnswer(webhook.name(), webhook.account().map(AccountName::value).orElse(ALL),
-                webhook.shownUrl(), "arn:spillway:sqs:::" + webhook.name(),
+                webhook.shownUrl(), "arn:spillway:sqs:::" + NamespaceName.local(webhook.name()),
                 webhook.inside(), webhook.token().isPresent(), standing.delivered(), standing.waitingSeconds(),
                 standing.problem().orElse(null));
     }

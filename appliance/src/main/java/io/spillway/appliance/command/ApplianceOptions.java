@@ -1,18 +1,22 @@
 package io.spillway.appliance.command;
 
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.call.NamespaceCalls;
 import io.spillway.appliance.credentials.AdminToken;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.RunFile;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** How a command finds the appliance that it speaks to. */
@@ -32,12 +36,40 @@ final class ApplianceOptions {
     @Option(names = "--certificate", paramLabel = "FILE", description = "PEM file with the appliance's TLS certificate, if this machine does not trust it already.")
     private Optional<Path> certificate = Optional.empty();
 
+    @Option(names = "--namespace", paramLabel = "NAME", defaultValue = "${env:SPILLWAY_NAMESPACE:-default}", converter = NamespaceConverter.class, description = "The namespace (default: SPILLWAY_NAMESPACE, or default).")
+    private NamespaceName namespace = NamespaceName.DEFAULT;
+
+    static final class NamespaceConverter implements CommandLine.ITypeConverter<NamespaceName> {
+        @Override
+        public NamespaceName convert(String name) {
+            try {
+                return new NamespaceName(name);
+            } catch (IllegalArgumentException e) {
+                throw new CommandLine.TypeConversionException(e.getMessage());
+            }
+        }
+    }
+
     AdminClient connect() throws UnreachableException, DataDirectoryException, CredentialsException {
         URI address = address();
         Optional<Path> trusted = certificate.isPresent() || admin.isPresent()
                 ? certificate
                 : RunFile.read(data).flatMap(RunFile::certificate);
-        return AdminClient.at(address, token(), trusted);
+        AdminClient client = AdminClient.at(address, token(), trusted).in(namespace);
+        if (!namespace.isDefault()) {
+            try {
+                // An earlier release would ignore the option, and act on its only namespace.
+                client.execute(NamespaceCalls.list());
+            } catch (AdminClient.RefusedException e) {
+                // A tenant's key may not list namespaces, and selects its own.
+                if (e.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {
+                    client.close();
+                    throw new UnreachableException(address + " cannot select a namespace (" + e.getMessage()
+                            + "); if it runs an earlier release, upgrade it", e);
+                }
+            }
+        }
+        return client;
     }
 
     /** The data directory through which the appliance is found; empty if it is named by its address. */

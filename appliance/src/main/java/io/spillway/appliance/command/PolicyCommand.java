@@ -23,6 +23,7 @@ import io.spillway.admin.RunAnswer;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.name.NamespaceName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -270,7 +271,7 @@ final class PolicyCommand {
                     + ". What they do shows: spillway policy lifecycles");
         }
         // Whatever else was typed is no policy's name, and would lead to another route.
-        if (!policy.matches("[a-z0-9][a-z0-9-]{0,62}")) {
+        if (!policy.matches(NamespaceName.PREFIX + "[a-z0-9][a-z0-9-]{0,62}")) {
             throw new RefusedException("\"" + policy + "\" is no policy's name; spillway policy list shows them");
         }
         return policy;

@@ -1,13 +1,16 @@
 package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
@@ -15,6 +18,7 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.NamespaceCalls;
 import io.spillway.admin.call.SiteCalls;
 import io.spillway.appliance.text.Progress;
 import io.spillway.cloud.api.CloudException;
@@ -71,7 +75,7 @@ final class RentedSiteCommands {
             try (AdminClient client = appliance.connect();
                     Progress progress = new Progress(spec.commandLine().getErr());
                     SiteInstance instance = new SiteInstance(name, provider, region,
-                            client.call(ClusterCalls.status()).cluster(),
+                            owner(client),
                             progress::say)) {
                 work.with(client, instance, progress);
                 return ExitCode.DONE;
@@ -80,6 +84,21 @@ final class RentedSiteCommands {
             }
         }
 
+    }
+
+    /** Tags the cloud resources. Two namespaces may call their sites the same, and must not find each other's. */
+    private static String owner(AdminClient appliance) throws UnreachableException, RefusedException {
+        String cluster = appliance.call(ClusterCalls.status()).cluster();
+        return appliance.namespace().isDefault()
+                ? cluster
+                : UUID.nameUUIDFromBytes(appliance.namespace().qualify(cluster).getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    private static String s3Region(AdminClient appliance) throws UnreachableException, RefusedException {
+        return appliance.namespace().isDefault()
+                ? ""
+                : Stream.of(appliance.call(NamespaceCalls.list())).filter(one -> one.name().equals(appliance.namespace().value()))
+                        .findFirst().orElseThrow().region();
     }
 
     private static SiteAnswer site(AdminClient appliance) throws UnreachableException, RefusedException {
@@ -140,7 +159,7 @@ final class RentedSiteCommands {
             if (!exists) {
                 Size size = SiteInstance.size(type, volume);
                 confirmation.require(instance.quote(size));
-                instance.launch(size, from, file);
+                instance.launch(size, from, file, appliance.namespace(), s3Region(appliance));
             }
             if (now.name() == null) {
                 instance.pair((endpoint, token) -> {

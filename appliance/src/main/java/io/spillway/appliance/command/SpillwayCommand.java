@@ -54,7 +54,7 @@ public final class SpillwayCommand {
             new Part("backup", BackupCommand::new),
             new Part("restore", RestoreCommand::new),
             new Part("recovery", RecoveryCommand::new), new Part("master-key", MasterKeyCommand::new),
-            new Part("key", KeyCommand::new),
+            new Part("namespace", NamespacesCommand::new), new Part("key", KeyCommand::new),
             new Part("cluster", ClusterCommand::new), new Part("services", ServicesCommand::new),
             new Part("upgrade", UpgradeCommand::new), new Part("jobs", JobsCommand::new),
             new Part("site", SpillwayCommand::site),

@@ -13,6 +13,7 @@ import io.spillway.admin.TargetAuditAnswer;
 import io.spillway.admin.TargetAuditAnswer.Stray;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.text.Paragraph;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import picocli.CommandLine.Command;
@@ -66,7 +67,7 @@ final class TargetAuditCommand implements Callable<Integer> {
 
     private TargetAuditAnswer find(AdminClient client) throws UnreachableException, RefusedException {
         return Arrays.stream(client.call(TargetCalls.audits()))
-                .filter(audit -> audit.target().equals(target)).findFirst()
+                .filter(audit -> NamespaceName.local(audit.target()).equals(NamespaceName.local(target))).findFirst()
                 .orElseThrow(() -> new RefusedException(
                         "target " + target + " is not there, or only read from here; see: spillway target list"));
     }

@@ -19,6 +19,7 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.Parameter;
 import io.spillway.appliance.admin.PolicyController;
 import io.spillway.appliance.admin.PolicyPlanController;
+import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy;
@@ -60,7 +61,7 @@ class OneOffRunController {
             throw new TierException("say whether the run is dry: \"dryRun\": true or false");
         }
         String text = Objects.requireNonNullElse(request.text(), "");
-        Policy policy = PolicyPlanController.accepted(policies.check(text));
+        Policy policy = PolicyPlanController.accepted(policies.check(RequestNamespace.current(), text));
         Optional<Instant> at = Parameter.instant(request.at());
         return request.dryRun()
                 ? dry(plans.plan(policy, text, at).id())

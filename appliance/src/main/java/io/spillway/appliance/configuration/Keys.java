@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.spillway.appliance.configuration.NodeConfiguration.Profile;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.conscience.Scoring.Score;
@@ -25,7 +26,7 @@ final class Keys {
             "The node's data directory: identity, metadata and credentials. Each node needs its own.");
     static final Key<Path> VOLUMES = new Key<>("volumes", LIST, ValueType.PATH, "",
             "Folders that hold chunks, ideally one per disk. Without any, one volume inside the data directory.");
-    static final Key<ContainerName> BUCKETS = new Key<>("buckets", LIST, new ValueType<>("name", ContainerName::new),
+    static final Key<ContainerName> BUCKETS = new Key<>("buckets", LIST, new ValueType<>("name", NamespaceName.DEFAULT::bucket),
             "",
             "Buckets to create in the root key's account. Each is created once, at the first start that lists it.");
     static final Key<Profile> PROFILE = new Key<>("profile", SINGLE, ValueType.PROFILE, "auto",

@@ -31,11 +31,11 @@ import io.spillway.admin.FunctionAnswer.FunctionVersionAnswer;
 import io.spillway.admin.FunctionAnswer.ModulePart;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.Parameter;
+import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.appliance.admin.TenantFilter.ForOwners;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -83,7 +83,7 @@ public class FunctionController {
         boolean all = account == null && TenantFilter.tenant(request).isEmpty();
         AccountName owner = TenantFilter.account(request, account);
         Map<String, RunHistory.Totals> totals = history.totals();
-        return catalog.current().stream().filter(function -> all || function.id().account().equals(owner))
+        return catalog.current().stream().filter(function -> (all && RequestNamespace.contains(function.id().account())) || function.id().account().equals(owner))
                 .map(function -> answer(function, totals)).toList();
     }
 
@@ -255,7 +255,7 @@ public class FunctionController {
         if (parts.length < 2) {
             throw new IllegalArgumentException("\"" + path + "\" names no object; write BUCKET/KEY");
         }
-        return ObjectRef.current(new ContainerName(parts[0]), new ObjectKey(parts[1]));
+        return ObjectRef.current(RequestNamespace.bucket(parts[0]), new ObjectKey(parts[1]));
     }
 
     private static byte[] decode(@Nullable String base64) {

@@ -21,6 +21,7 @@ import io.spillway.admin.IdentityAnswer.IamPolicy;
 import io.spillway.admin.IdentityAnswer.UserKey;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.Parameter;
+import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.name.AccountName;
@@ -30,6 +31,7 @@ import io.spillway.identity.IdentityAdministration;
 import io.spillway.identity.action.AccountEditor;
 import io.spillway.identity.action.IamService;
 import org.jspecify.annotations.Nullable;
+
 /** Lets an operator manage the users and policies of an account without a key of that account. */
 @Controller("/v1/iam/{account}")
 @ExecuteOn(TaskExecutors.BLOCKING)
@@ -48,7 +50,7 @@ public class IamController {
     @Get("/policies")
     @Needs(Role.VIEWER)
     List<IamPolicy> managedPolicies(@PathVariable String account) throws IamException {
-        return identities.policies(Parameter.read(AccountName::new, account)).stream()
+        return identities.policies(RequestNamespace.account(account)).stream()
                 .map(policy -> new IamPolicy(policy.arn(), policy.name(), policy.builtIn(), policy.document(),
                         policy.attachedTo()))
                 .toList();
@@ -125,7 +127,7 @@ public class IamController {
     }
 
     private AccountEditor editor(String account) throws ObjectStoreException {
-        AccountName name = Parameter.read(AccountName::new, account);
+        AccountName name = RequestNamespace.account(account);
         if (!name.equals(AccountName.DEFAULT)
                 && cluster.status().accounts().stream().noneMatch(usage -> usage.account().equals(name))) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -29,7 +30,9 @@ import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.view.ClusterView;
@@ -87,7 +90,7 @@ public final class StateMetrics {
             Webhooks webhooks, Alerts alerts,
             TransferJobs transfers, Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates,
             Path directory,
-            Supplier<Map<String, Long>> droppedLines, Supplier<Optional<ReplicationLag>> site, FormatLevels levels,
+            Supplier<Map<String, Long>> droppedLines, Function<NamespaceName, Optional<ReplicationLag>> site, Namespaces namespaces, FormatLevels levels,
             Clock clock) {}
 
     StateMetrics(MeterRegistry registry, Sources sources) {
@@ -154,6 +157,7 @@ public final class StateMetrics {
             gauge("volume.free.bytes", "Free space on a volume for new objects.", free);
             tolerance(status.tolerance());
             List<AccountUsage> accounts = status.accounts();
+        NamespaceMetrics.usage(this::gauge, sources.namespaces(), accounts);
             gauge("accounts", "Accounts that own buckets.", one(accounts.size()));
             gauge("buckets", "Buckets of all accounts.",
                     one(accounts.stream().mapToLong(AccountUsage::containers).sum()));
@@ -300,7 +304,8 @@ public final class StateMetrics {
         Map<Tags, Number> behind = new LinkedHashMap<>();
         Map<Tags, Number> late = new LinkedHashMap<>();
         Map<Tags, Number> left = new LinkedHashMap<>();
-        sources.site().get().ifPresent(lag -> {
+        NamespaceMetrics.replication(this::gauge, sources.namespaces(), sources.site());
+        sources.site().apply(NamespaceName.DEFAULT).ifPresent(lag -> {
             behind.put(Tags.empty(), lag.behind().toMillis() / 1000.0);
             late.put(Tags.empty(), lag.late());
             left.put(Tags.empty(), lag.left());

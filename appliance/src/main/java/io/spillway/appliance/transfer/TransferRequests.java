@@ -19,6 +19,7 @@ import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -83,10 +84,10 @@ public final class TransferRequests {
         return jobs;
     }
 
-    public TransferJob plan(WantedImport wanted) throws Refused, ObjectStoreException {
+    public TransferJob plan(NamespaceName namespace, WantedImport wanted) throws Refused, ObjectStoreException {
         directory.levels().require(FormatLevel.V24, "import");
         String source = required("source", wanted.source());
-        ContainerName bucket = bucket(wanted.bucket());
+        ContainerName bucket = bucket(namespace, wanted.bucket());
         Map<String, String> credentials = credentials(wanted.credentials());
         Route route;
         if (source.startsWith(S3)) {
@@ -109,8 +110,8 @@ public final class TransferRequests {
                 credentials, rate(wanted.rate()));
     }
 
-    public TransferJob plan(WantedExport wanted) throws Refused, ObjectStoreException {
-        ContainerName bucket = bucket(wanted.bucket());
+    public TransferJob plan(NamespaceName namespace, WantedExport wanted) throws Refused, ObjectStoreException {
+        ContainerName bucket = bucket(namespace, wanted.bucket());
         AccountName account = directory.findContainer(bucket)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).account();
         String folder = required("folder", wanted.folder());
@@ -199,18 +200,19 @@ public final class TransferRequests {
     private AccountName account(ContainerName bucket, @Nullable String wanted) throws Refused {
         Optional<AccountName> owner = directory.findContainer(bucket).map(ContainerEntry::account);
         if (wanted == null) {
-            return owner.orElse(AccountName.DEFAULT);
+            return owner.orElse(bucket.namespace().account(AccountName.DEFAULT.value()));
         }
-        if (owner.filter(account -> !account.value().equals(wanted)).isPresent()) {
+        List<String> names = List.of(wanted, bucket.namespace().prefix() + wanted);
+        if (owner.filter(account -> !names.contains(account.value())).isPresent()) {
             throw new Refused("bucket " + bucket + " belongs to account " + owner.get() + "; leave out --account");
         }
-        return directory.accounts().stream().filter(account -> account.value().equals(wanted)).findAny()
+        return directory.accounts().stream().filter(bucket.namespace()::contains).filter(account -> names.contains(account.value())).findAny()
                 .orElseThrow(() -> new Refused("there is no account " + wanted + "; spillway account list shows them"));
     }
 
-    private static ContainerName bucket(@Nullable String name) throws Refused {
+    private static ContainerName bucket(NamespaceName namespace, @Nullable String name) throws Refused {
         try {
-            return new ContainerName(required("bucket", name));
+            return namespace.bucket(required("bucket", name));
         } catch (IllegalArgumentException e) {
             throw new Refused(String.valueOf(e.getMessage()));
         }

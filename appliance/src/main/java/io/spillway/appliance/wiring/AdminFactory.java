@@ -20,7 +20,7 @@ import io.spillway.cluster.datadirectory.RunFile;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import jakarta.inject.Singleton;
 
 /** Opens the admin port, which serves the REST API, the dashboard and the metrics. */
@@ -50,9 +50,9 @@ final class AdminFactory {
     }
 
     @Singleton
-    SiteHistory siteHistory(SitePair pair, ClusterNode cluster, Clock clock) {
+    SiteHistory siteHistory(SitePairs pairs, ClusterNode cluster, Clock clock) {
         var history = new SiteHistory(cluster.directory().texts(), configuration.node().data(), clock);
-        shutdown.add("lag history", history.watch(pair));
+        shutdown.add("lag history", history.watch(pairs));
         return history;
     }
 

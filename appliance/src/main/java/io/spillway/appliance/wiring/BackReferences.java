@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 import io.micronaut.context.BeanProvider;
 import io.micronaut.core.util.SupplierUtil;
-import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
@@ -23,29 +23,29 @@ import jakarta.inject.Singleton;
 final class BackReferences {
     private final Supplier<OpenTargets> targets;
     private final Supplier<TieringEngine> engine;
-    private final Supplier<SitePair> sitePair;
+    private final Supplier<SitePairs> sitePairs;
     private final Supplier<AccountKeys> accountKeys;
 
     BackReferences(BeanProvider<OpenTargets> targets, BeanProvider<TieringEngine> engine,
-            BeanProvider<SitePair> sitePair, BeanProvider<AccountKeys> accountKeys) {
+            BeanProvider<SitePairs> sitePairs, BeanProvider<AccountKeys> accountKeys) {
         // Memoised to keep bean lookups off the data path.
         this.targets = SupplierUtil.memoized(targets::get);
         this.engine = SupplierUtil.memoized(engine::get);
-        this.sitePair = SupplierUtil.memoized(sitePair::get);
+        this.sitePairs = SupplierUtil.memoized(sitePairs::get);
         this.accountKeys = SupplierUtil.memoized(accountKeys::get);
     }
 
     /** Looks all beans up now, because S3 requests still drain after the context has stopped. */
     void resolve() {
-        List.of(targets, engine, sitePair, accountKeys).forEach(bean -> Objects.requireNonNull(bean.get()));
+        List.of(targets, engine, sitePairs, accountKeys).forEach(bean -> Objects.requireNonNull(bean.get()));
     }
 
     AccountKeys accountKeys() {
         return accountKeys.get();
     }
 
-    SitePair sitePair() {
-        return sitePair.get();
+    SitePairs sitePairs() {
+        return sitePairs.get();
     }
 
     /** Reads tiered objects without a rate limit. */

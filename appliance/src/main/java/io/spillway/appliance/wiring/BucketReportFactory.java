@@ -4,12 +4,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -18,15 +20,15 @@ import io.spillway.gateway.s3.report.AccessLogs;
 import io.spillway.gateway.s3.report.BucketCatalog;
 import io.spillway.gateway.s3.report.InventoryScheduler;
 import io.spillway.gateway.s3.report.ReportDelivery;
-import io.spillway.replication.SitePair;
 import jakarta.inject.Singleton;
+
 /** Schedules the delivery of server access logs and inventory reports. */
 @Factory
 final class BucketReportFactory {
     private static final Duration DRAIN = Duration.ofSeconds(5);
 
     @Singleton
-    AccessLogs accessLogs(Configuration configuration, ClusterNode cluster, SitePair pair, Metrics metrics, Clock clock,
+    AccessLogs accessLogs(Configuration configuration, ClusterNode cluster, Metrics metrics, Clock clock,
             ShutdownStack shutdown) {
         DirectoryEngine directory = cluster.directory();
         BucketCatalog buckets = new LocalCatalog(directory);
@@ -37,7 +39,7 @@ final class BucketReportFactory {
         List<PeriodicTask> tasks = List.of(
                 PeriodicTask.of("access-logs", Duration.ofSeconds(1), logs::deliverDue).start(),
                 PeriodicTask.diskBound("inventory", Duration.ofMinutes(10), () -> {
-                    if (directory.leads() && pair.asOf().isEmpty()) {
+                    if (directory.leads()) {
                         inventories.writeDue();
                     }
                 }).start());
@@ -51,7 +53,8 @@ final class BucketReportFactory {
     record LocalCatalog(DirectoryEngine directory) implements BucketCatalog {
         @Override
         public List<ContainerName> names() {
-            return directory.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
+            Set<NamespaceName> secondaries = directory.secondaries();
+            return directory.accounts().stream().filter(account -> !secondaries.contains(account.namespace())).flatMap(account -> directory.containersOf(account).stream())
                     .map(ContainerEntry::name).toList();
         }
 

@@ -27,6 +27,7 @@ import io.spillway.cluster.account.UsageCounter;
 import io.spillway.cluster.api.encryption.KeyService;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.VolumeOwner;
@@ -37,6 +38,7 @@ import io.spillway.cluster.encryption.EncryptionSettings;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.cluster.view.NodeView;
 import io.spillway.membership.ClusterMembership;
+import io.spillway.replication.SitePair;
 import io.spillway.replication.failover.SiteAuthoriser;
 import io.spillway.tiering.keys.BuiltInKeyService;
 import jakarta.inject.Singleton;
@@ -93,7 +95,7 @@ final class ClusterFactory {
     ClusterNode cluster(ClusterMembership membership, BackReferences above, VaultConnection vault)
             throws StartException, IOException {
 
-        Authoriser authoriser = new SiteAuthoriser(AUTHORISER, () -> above.sitePair().siteForWrite());
+        Authoriser authoriser = new SiteAuthoriser(AUTHORISER, namespace -> above.sitePairs().find(namespace).flatMap(SitePair::siteForWrite));
         try {
             membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));
             ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
@@ -129,6 +131,11 @@ final class ClusterFactory {
         UsageCounter counter = shutdown.add("usage counter", new UsageCounter(cluster.directory(), USAGE_EVERY));
         counter.start();
         return counter;
+    }
+
+    @Singleton
+    Namespaces namespaces(ClusterNode cluster) {
+        return cluster.directory().namespaces();
     }
 
     @Singleton

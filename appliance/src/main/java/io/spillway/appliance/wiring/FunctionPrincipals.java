@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -22,6 +23,7 @@ import io.spillway.functions.runtime.WasmRuntime;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.ParsedPolicies;
 import io.spillway.policy.access.AccessPolicy;
+
 /** Gives a function the permissions of its IAM role, or else those to read, list, write and tag in the buckets that trigger it. */
 record FunctionPrincipals(Authenticator identities) implements WasmRuntime.Principals {
     @Override
@@ -51,7 +53,7 @@ record FunctionPrincipals(Authenticator identities) implements WasmRuntime.Princ
         String resources = Stream
                 .concat(function.triggers().stream().flatMap(trigger -> FunctionSettings.bucket(trigger).stream()),
                         invocation.object().map(ObjectRef::container).stream())
-                .distinct().map(bucket -> "\"arn:aws:s3:::" + bucket + "\",\"arn:aws:s3:::" + bucket + "/*\"")
+                .map(ContainerName::local).distinct().map(bucket -> "\"arn:aws:s3:::" + bucket + "\",\"arn:aws:s3:::" + bucket + "/*\"")
                 .collect(Collectors.joining(","));
         return resources.isEmpty()
                 ? """

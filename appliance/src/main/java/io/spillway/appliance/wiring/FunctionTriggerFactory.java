@@ -13,11 +13,11 @@ import io.micronaut.context.annotation.Factory;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.conscience.Conscience;
-import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.functions.api.Deployments;
 import io.spillway.functions.api.Invoker;
@@ -27,6 +27,7 @@ import io.spillway.functions.trigger.TriggerSite;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.tier.alarm.AlarmBook;
 import jakarta.inject.Singleton;
+
 /** Assembles the triggers of functions, and their dispatch over the nodes. */
 @Factory
 final class FunctionTriggerFactory {
@@ -57,8 +58,8 @@ final class FunctionTriggerFactory {
         }
 
         @Override
-        public boolean isPrimary() {
-            return cluster.directory().site().filter(site -> site.role() != SealedSite.Role.WRITES).isEmpty();
+        public Set<NamespaceName> secondaries() {
+            return cluster.directory().secondaries();
         }
 
         @Override

@@ -18,6 +18,7 @@ import io.spillway.appliance.statistics.Traffic;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.IamApi;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.functions.api.Deployments;
 import io.spillway.functions.api.Invoker;
@@ -31,6 +32,7 @@ import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.swift.manifest.SwiftFilters;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.recall.Recalls;
@@ -68,7 +70,7 @@ final class GatewayFactory {
     @Singleton
     S3Gateway gateway(ClusterNode cluster, Authenticator keys, IamApi iam, PolicyRegistry policies,
             TieringEngine engine,
-            Recalls recalls, SitePair pair, Observers observers,
+            Recalls recalls, SitePairs pairs, Observers observers,
             Deployments functions, Invoker invoker) throws StartException {
         cluster.filterBy(new SwiftFilters(cluster.store(), SwiftFactory.names(cluster),
                 new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock), clock));
@@ -76,12 +78,12 @@ final class GatewayFactory {
 
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
         S3Gateway gateway = shutdown.add("S3 port",
-                startGateway(cluster.store(), keys, classes, door(pair), iam, request -> {
+                startGateway(cluster.store(), keys, classes, door(pairs), iam, request -> {
                     observers.ended(request);
                     requestLog.ended(request);
                 }));
         // The peer's long polls would keep the gateway from draining, so they end first.
-        shutdown.add("calls of the peer site", pair);
+        shutdown.add("calls of the peer site", pairs);
         Listeners.warnOfPlainHttp("s3", configuration.s3().address(), configuration.s3().tls().isPresent());
         return gateway;
     }
@@ -103,11 +105,11 @@ final class GatewayFactory {
         }
     }
 
-    private static SiteDoor door(SitePair pair) {
+    private static SiteDoor door(SitePairs pairs) {
         return new SiteDoor() {
             @Override
             public Optional<Visit> admit(String path, String authorization) {
-                return pair.admit(path, authorization).map(visit -> new Visit() {
+                return pairs.admit(path, authorization).map(visit -> new Visit() {
                     @Override
                     public boolean isNew() {
                         return visit.isNew();
@@ -121,8 +123,8 @@ final class GatewayFactory {
             }
 
             @Override
-            public Optional<Instant> asOf() {
-                return pair.asOf();
+            public Optional<Instant> asOf(NamespaceName namespace) {
+                return pairs.find(namespace).flatMap(SitePair::asOf);
             }
         };
     }

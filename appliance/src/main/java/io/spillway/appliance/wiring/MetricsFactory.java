@@ -15,12 +15,14 @@ import io.spillway.appliance.statistics.Statistics;
 import io.spillway.appliance.statistics.Traffic;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.price.PriceCatalog;
@@ -51,13 +53,13 @@ final class MetricsFactory {
     Metrics metrics(ClusterView view, TargetAdministration targets, PolicyRegistry policies, TieringEngine engine,
             MeteredTransitions moves, TierStatistics statistics, BackupScheduler backups, Webhooks webhooks,
             Alerts alerts,
-            TransferRequests transfers, Logs logs, SitePair pair) {
+            TransferRequests transfers, Logs logs, SitePairs pairs) {
         return shutdown.add("metrics",
                 new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
                         statistics, backups, webhooks, alerts, transfers.jobs(),
                         cluster::jobs,
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
-                        pair::lag, directory.levels(), clock)).withGroups(directory.groups(), cluster.conscience()::reaches));
+                        namespace -> pairs.find(namespace).flatMap(SitePair::lag), directory.namespaces(), directory.levels(), clock)).withGroups(directory.groups(), cluster.conscience()::reaches));
     }
 
     @Singleton
@@ -69,9 +71,9 @@ final class MetricsFactory {
 
     @Singleton
     Statistics statistics(ClusterMembership membership, ClusterView view, TierStatistics census, PriceCatalog prices,
-            SitePair pair) {
+            SitePairs pairs) {
         return shutdown.add("statistics", new Statistics(directory.texts(), directory::leads,
-                membership::collectTraffic, view, census, prices, pair::lag, configuration.rpo(), clock));
+                membership::collectTraffic, view, census, prices, pairs.of(NamespaceName.DEFAULT)::lag, configuration.rpo(), clock));
     }
 
     private Map<String, Path> certificates() {

@@ -3,12 +3,12 @@ package io.spillway.appliance.wiring;
 import java.time.Clock;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.directory.SealedSite;
@@ -63,10 +63,10 @@ final class PolicyFactory {
 
     @Singleton
     PolicyRegistry registry(PolicyRecords records, TargetRecords targets, PriceCatalog prices) {
-        Set<String> storagePolicies = configuration.store().storagePolicies().policies().keySet().stream()
-                .map(StoragePolicyName::value).collect(Collectors.toSet());
+        Function<NamespaceName, Set<String>> storagePolicies = namespace -> configuration.store().storagePolicies()
+                .namesIn(directory.namespaces().find(namespace));
         return new PolicyRegistry(records, targets, prices, configuration.s3().storageClasses(), storagePolicies,
-                directory, directory.candidates(), () -> directory.site().map(SealedSite::name), clock);
+                directory, directory.candidates(), namespace -> directory.site(namespace).map(SealedSite::name), clock);
     }
 
     @Singleton

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.replication.site.LocalTargets;
@@ -16,7 +17,7 @@ import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.target.TargetRequest;
 
 /** What the other site of a pair has to do with the targets here. */
-public record ReplicatedTargets(TargetRecords records, AccountKeys accountKeys, RemoteChunks chunks,
+public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, AccountKeys accountKeys, RemoteChunks chunks,
         TieringEngine engine) implements LocalTargets {
     @Override
     public void lookAgain() {
@@ -25,12 +26,12 @@ public record ReplicatedTargets(TargetRecords records, AccountKeys accountKeys, 
 
     @Override
     public Map<String, String> fingerprints() {
-        return records.list().stream().collect(Collectors.toMap(TargetRecord::name, TargetRecord::fingerprint));
+        return records.list().stream().filter(record -> namespace.contains(record.name())).collect(Collectors.toMap(TargetRecord::name, TargetRecord::fingerprint));
     }
 
     @Override
     public List<String> readOnly() {
-        return records.list().stream().filter(record -> TargetRequest.isReadOnly(record.settings()))
+        return records.list().stream().filter(record -> namespace.contains(record.name())).filter(record -> TargetRequest.isReadOnly(record.settings()))
                 .map(TargetRecord::name).toList();
     }
 

@@ -11,15 +11,16 @@ import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.replication.site.AlarmSink;
 import io.spillway.replication.site.BucketSelector;
-import io.spillway.replication.site.LocalTargets;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
@@ -47,27 +48,24 @@ final class ReplicationFactory {
 
     @Singleton
     SiteCopies standbyCopies(BackReferences above) {
-        return (site, container, versions, read) -> above.sitePair().copies().look(site, container, versions, read);
+        return (site, container, versions, read) -> cluster.directory().findContainer(container)
+                .flatMap(bucket -> above.sitePairs().find(bucket.name().namespace())).map(SitePair::copies)
+                .orElse(SiteCopies.NONE).look(site, container, versions, read);
     }
 
     @Singleton
-    LocalTargets targets(TargetRecords records, AccountKeys keys, TieringEngine engine, BackReferences above) {
-        return new ReplicatedTargets(records, keys, above.backgroundReads(), engine);
-    }
-
-    @Singleton
-    SitePair sitePair(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, SealedFunctions functions,
-            LocalTargets targets,
+    SitePairs sitePairs(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, SealedFunctions functions,
+            TargetRecords targets, AccountKeys accountKeys, TieringEngine engine,
             PolicyRegistry policies,
             AlarmBook alarms, ClusterMembership membership, BackReferences above, Configuration configuration) {
-        var pair = shutdown.add("site replication",
-                new SitePair(
-                        new SiteContext(cluster, cluster.reader(above.clientReads()), sites, keys, identities,
-                                functions, targets,
-                                identity.cluster(), chosenBy(policies), alarms(alarms), membership::askForSite, clock,
-                                random, configuration.rpo())));
-        membership.sitesAnsweredBy(pair::answerForOther);
-        return pair;
+        var pairs = shutdown.add("site replication", new SitePairs(cluster.directory().namespaces(), sites,
+                namespace -> new SiteContext(cluster, cluster.reader(above.clientReads()), sites.in(namespace), keys,
+                        identities, functions,
+                        new ReplicatedTargets(namespace, targets, accountKeys, above.backgroundReads(), engine),
+                        identity.cluster(), chosenBy(policies), alarms(namespace, alarms), membership::askForSite, clock,
+                        random, configuration.rpo())));
+        membership.sitesAnsweredBy(pairs::answerForOther);
+        return pairs;
     }
 
     private static BucketSelector chosenBy(PolicyRegistry policies) {
@@ -84,16 +82,18 @@ final class ReplicationFactory {
         };
     }
 
-    static AlarmSink alarms(AlarmBook book) {
+    static AlarmSink alarms(NamespaceName namespace, AlarmBook book) {
+        String suffix = namespace.isDefault() ? "" : ", namespace " + namespace;
+        String option = namespace.isDefault() ? "" : " (with --namespace " + namespace + ")";
         return new AlarmSink() {
             @Override
             public void raise(String subject, String message) {
-                book.raise(subject, message);
+                book.raise(subject + suffix, message + option);
             }
 
             @Override
             public void clear(String subject) {
-                book.clear(subject);
+                book.clear(subject + suffix);
             }
         };
     }

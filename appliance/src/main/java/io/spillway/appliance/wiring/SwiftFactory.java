@@ -38,8 +38,8 @@ import io.spillway.gateway.swift.container.ContainerNames;
 import io.spillway.gateway.swift.container.SwiftDirectory;
 import io.spillway.gateway.swift.manifest.Expirer;
 import io.spillway.identity.credential.Authenticator;
-import io.spillway.replication.SitePair;
 import jakarta.inject.Singleton;
+
 /** Opens the Swift port, if it has an address. */
 @Factory
 final class SwiftFactory {
@@ -63,7 +63,7 @@ final class SwiftFactory {
     }
 
     @Singleton
-    SwiftPort port(S3Gateway gateway, ClusterNode cluster, Authenticator keys, SealedFunctions rows, SitePair pair,
+    SwiftPort port(S3Gateway gateway, ClusterNode cluster, Authenticator keys, SealedFunctions rows,
             Metrics metrics, GatewayFactory.Observers observers) throws StartException {
         HostPort address = configuration.swift().address().orElse(null);
         if (address == null) {
@@ -72,7 +72,7 @@ final class SwiftFactory {
         ContainerNames names = names(cluster);
         Expirer expirer = new Expirer(cluster.store(), names.catalog(), clock);
         shutdown.add("Swift expiry", PeriodicTask.diskBound("swift-expiry", EXPIRY_INTERVAL, () -> {
-            if (cluster.directory().leads() && pair.asOf().isEmpty()) {
+            if (cluster.directory().leads()) {
                 expirer.run();
             }
         }).start());
@@ -121,7 +121,7 @@ final class SwiftFactory {
 
         @Override
         public void setAccountMetadata(AccountName account, String document) throws ObjectStoreException {
-            rows.awaitWritable("Swift account metadata");
+            rows.awaitWritable(account, "Swift account metadata");
             // This also creates the account of a Keystone project.
             rows.adopt(account + ROW, document);
         }
@@ -141,8 +141,8 @@ final class SwiftFactory {
         }
 
         @Override
-        public void requireUpgraded(String feature) throws ObjectStoreException {
-            rows.awaitWritable(feature);
+        public void requireUpgraded(AccountName account, String feature) throws ObjectStoreException {
+            rows.awaitWritable(account, feature);
         }
 
         private ContainerEntry find(ContainerName bucket) throws ObjectStoreException {

@@ -5,6 +5,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -22,14 +23,14 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine,
 
     @Override
     public Destination destination(AccountName account, String storageClass) {
-        return policies.targetOf(storageClass).<Destination>map(target -> policies.isOpenTo(account.value(), target)
+        return policies.targetOf(account.namespace(), storageClass).<Destination>map(target -> policies.isOpenTo(account.value(), target)
                 ? new Destination.Open()
                 : new Destination.Closed(target)).orElseGet(Destination.Missing::new);
     }
 
     @Override
-    public boolean takesObjects(String storageClass) {
-        return policies.targetOf(storageClass).filter(engine::takesObjects).isPresent();
+    public boolean takesObjects(NamespaceName namespace, String storageClass) {
+        return policies.targetOf(namespace, storageClass).filter(engine::takesObjects).isPresent();
     }
 
     @Override
@@ -45,7 +46,7 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine,
             recalls.recall(version.container(), version.key(), Optional.empty(), context.requestId(), Speed.BULK);
         } else {
             engine.move(recalls.bucket(version.container()), version.key(), version.version().orElseThrow(),
-                    policies.targetFor(storageClass));
+                    policies.targetFor(version.container().namespace(), storageClass));
         }
     }
 }

@@ -58,7 +58,7 @@ final class TargetFactory {
     OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys) {
         var budget = shutdown.add("target budgets", new TargetBudget(directory.texts(), identity.node(), clock));
         return shutdown.add("targets", new OpenTargets(records, providers, identity.cluster(), keys, budget, clock,
-                () -> directory.site().map(site -> site.id().value())));
+                namespace -> directory.site(namespace).map(site -> site.id().value())));
     }
 
     @Singleton

@@ -31,6 +31,7 @@ import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.policy.check.CheckResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,7 +102,7 @@ class EvacuationRoutesTest {
         film[4000] = 7;
         tier.createBucket("raw");
         tier.put("raw", "film.mov", film);
-        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(POLICY)).policy(),
+        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, POLICY)).policy(),
                 POLICY);
         client.post("/v1/policies/archive/runs", Map.of("at", Instant.now().plus(Duration.ofDays(31)).toString()));
 
@@ -182,7 +183,7 @@ class EvacuationRoutesTest {
     private Instant moveToCold(byte[] film) throws Exception {
         tier.createBucket("raw");
         tier.put("raw", "film.mov", film);
-        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(POLICY)).policy(),
+        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, POLICY)).policy(),
                 POLICY);
         Instant later = Instant.now().plus(Duration.ofDays(31));
         client.post("/v1/policies/archive/runs", Map.of("at", later.toString()));

@@ -45,6 +45,7 @@ import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tiering.TierException;
@@ -242,7 +243,7 @@ class TierRoutesTest {
         assertThat(priced.total().staying()).hasSize(12);
         assertThat(priced.weeks()).singleElement().satisfies(week -> assertThat(week.week()).isZero());
         assertThat(outlook().rules()).isEmpty();
-        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(all)).policy(), all);
+        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, all)).policy(), all);
         BillAnswer inForce = outlook();
         assertThat(inForce.rules()).singleElement().satisfies(rule -> assertThat(rule.objects()).isOne());
         assertThat(inForce.weeks()).as("one upload is no trend")

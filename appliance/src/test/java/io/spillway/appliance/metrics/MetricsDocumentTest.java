@@ -21,6 +21,7 @@ import io.spillway.appliance.admin.OneObjectView;
 import io.spillway.appliance.text.GeneratedDocument;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.registry.PolicyRunRecord.State;
@@ -78,7 +79,7 @@ class MetricsDocumentTest {
                         when: object.age > days(30)
                         then: { tier: cold }
                     """;
-            var policy = ((CheckResult.Accepted) tier.routes().policies().check(text)).policy();
+            var policy = ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, text)).policy();
             tier.routes().policies().register(policy, text);
             Instant later = Instant.now().plus(Duration.ofDays(40));
             tier.routes().runs().ask("archive", Optional.of(later));

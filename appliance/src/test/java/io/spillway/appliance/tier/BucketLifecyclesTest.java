@@ -17,6 +17,7 @@ import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -82,8 +83,8 @@ class BucketLifecyclesTest {
     void aTargetIsFoundByTheClassThatItWasGiven() throws Exception {
         tier().targets().add(new TargetRequest("shelf", "directory",
                 Map.of("path", folder.resolve("target").toString(), "class", "GLACIER_IR"), Map.of()));
-        assertThat(tier().policies().targetOf("GLACIER_IR")).contains("shelf");
-        assertThat(tier().policies().targetOf("STANDARD_IA")).isEmpty();
+        assertThat(tier().policies().targetOf(NamespaceName.DEFAULT, "GLACIER_IR")).contains("shelf");
+        assertThat(tier().policies().targetOf(NamespaceName.DEFAULT, "STANDARD_IA")).isEmpty();
     }
 
     @Test
@@ -325,6 +326,6 @@ class BucketLifecyclesTest {
                 applies: { account: default, containers: [%1$s] }
                 rules: [{ name: all, when: 'true', then: { hold: {} } }]
                 """.formatted(bucket);
-        tier().policies().register(((CheckResult.Accepted) tier().policies().check(text)).policy(), text);
+        tier().policies().register(((CheckResult.Accepted) tier().policies().check(NamespaceName.DEFAULT, text)).policy(), text);
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
@@ -98,7 +99,7 @@ class FrozenPolicyTest {
 
     private static void apply(TierOnDisk.Tier tier, String policy, String condition) throws Exception {
         String text = TEXT.formatted(policy, condition);
-        Policy checked = ((CheckResult.Accepted) tier.policies().check(text)).policy();
+        Policy checked = ((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy();
         PolicyPlans.Planned planned = tier.plans().plan(checked, text, Optional.empty());
         long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         while (planned.state() instanceof BackgroundScans.State.Looking) {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.check.CheckResult;
@@ -82,7 +83,7 @@ class MissingTargetTest {
                 applies: { account: default, containers: ["*"] }
                 rules:
                 """ + rules;
-        CheckResult checked = node.routes().policies().check(text);
+        CheckResult checked = node.routes().policies().check(NamespaceName.DEFAULT, text);
         assertThat(checked).as(checked.toString()).isInstanceOf(CheckResult.Accepted.class);
         node.routes().policies().register(((CheckResult.Accepted) checked).policy(), text);
     }

@@ -32,6 +32,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.KeyRights;
@@ -188,7 +189,7 @@ class PointersTest {
         }
 
         void register(String rule) throws Exception {
-            CheckResult checked = node.routes().policies().check(rule);
+            CheckResult checked = node.routes().policies().check(NamespaceName.DEFAULT, rule);
             assertThat(checked).as(checked.toString()).isInstanceOf(CheckResult.Accepted.class);
             node.routes().policies().register(((CheckResult.Accepted) checked).policy(), rule);
         }

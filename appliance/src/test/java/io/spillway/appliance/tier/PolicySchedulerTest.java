@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.cluster.api.transition.Candidates;
@@ -47,8 +48,8 @@ class PolicySchedulerTest {
                 });
         var candidates = (Candidates) Proxy.newProxyInstance(Candidates.class.getClassLoader(),
                 new Class<?>[]{Candidates.class}, (_, _, _) -> false);
-        var policies = new PolicyRegistry(records, null, null, Map.of(), Set.of(), null, candidates,
-                Optional::empty,
+        var policies = new PolicyRegistry(records, null, null, Map.of(), _ -> Set.of(), null, candidates,
+                _ -> Optional.empty(),
                 Clock.systemUTC());
         try (var runs = new PolicyScheduler(null, policies, records, Clock.systemUTC(), () -> true)) {
             runs.start();
@@ -98,7 +99,7 @@ class PolicySchedulerTest {
                     applies: { account: default, containers: ["raw-*"] }
                     rules: [{ name: all, when: object.age > days(1), then: { hold: {} } }]
                     """;
-            tier.policies().register(((CheckResult.Accepted) tier.policies().check(text)).policy(), text);
+            tier.policies().register(((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy(), text);
             tier.runs().start();
             assertThat(held.await(30, TimeUnit.SECONDS)).isTrue();
             PolicyRunRecord run = tier.runs().ask("fine", Optional.empty()).run();
@@ -125,7 +126,7 @@ class PolicySchedulerTest {
                         applies: { account: default, containers: ["%s-*"] }
                         rules: [{ name: all, when: object.age > days(1), then: { hold: {} } }]
                         """.formatted(name, name);
-                tier.policies().register(((CheckResult.Accepted) tier.policies().check(text)).policy(), text);
+                tier.policies().register(((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy(), text);
             }
             var records = (PolicyRecords) Proxy.newProxyInstance(PolicyRecords.class.getClassLoader(),
                     new Class<?>[]{PolicyRecords.class}, (_, method, arguments) -> {

@@ -15,6 +15,7 @@ import java.util.Optional;
 
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
@@ -196,7 +197,7 @@ class PolicyWeekTest {
                 rules:
                   - { name: all, when: '%3$s', then: { tier: cold } }
                 """.formatted(name, run, when);
-        switch (tier().policies().check(text)) {
+        switch (tier().policies().check(NamespaceName.DEFAULT, text)) {
             case CheckResult.Accepted(Policy policy) -> tier().policies().register(policy, text);
             case CheckResult.Rejected(var problems) -> throw new AssertionError(problems.toString());
         }

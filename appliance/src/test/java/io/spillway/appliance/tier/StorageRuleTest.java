@@ -12,6 +12,7 @@ import java.util.Random;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
@@ -140,7 +141,7 @@ class StorageRuleTest {
 
     @Test
     void aStoragePolicyThatThereIsNotIsRefused() {
-        assertThat(tier().policies().check(text(RULES.formatted("archive-disk"))))
+        assertThat(tier().policies().check(NamespaceName.DEFAULT, text(RULES.formatted("archive-disk"))))
                 .isInstanceOfSatisfying(CheckResult.Rejected.class, refused -> {
                     assertThat(refused.problems().getFirst().message())
                             .isEqualTo("unknown storage policy \"archive-disk\"");
@@ -193,7 +194,7 @@ class StorageRuleTest {
     }
 
     private void apply(String rules) throws Exception {
-        switch (tier().policies().check(text(rules))) {
+        switch (tier().policies().check(NamespaceName.DEFAULT, text(rules))) {
             case CheckResult.Accepted(Policy policy) -> tier().policies().register(policy, text(rules));
             case CheckResult.Rejected(var problems) -> throw new AssertionError(problems.toString());
         }

@@ -17,6 +17,7 @@ import io.spillway.appliance.statistics.Statistics;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.datadirectory.NodeIdentity;
@@ -204,7 +205,7 @@ class TargetBudgetTest {
                 rules: [{ name: all, when: object.size > 0, then: { tier: cold } }]
                 """;
         if (node.routes().policies().inForce().isEmpty()) {
-            node.routes().policies().register(((CheckResult.Accepted) node.routes().policies().check(text)).policy(),
+            node.routes().policies().register(((CheckResult.Accepted) node.routes().policies().check(NamespaceName.DEFAULT, text)).policy(),
                     text);
         }
         node.routes().runs().ask("all", Optional.empty());

@@ -38,6 +38,7 @@ import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -255,7 +256,7 @@ public final class TierOnDisk implements AutoCloseable {
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
                 routes.webhooks(), routes.alerts(), routes.transfers().jobs(), Map::of,
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
-                () -> Map.of("requests", 0L), () -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0)),
+                () -> Map.of("requests", 0L), _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0)), cluster.directory().namespaces(),
                 cluster.directory().levels(),
                 Clock.systemUTC()));
     }
@@ -270,10 +271,10 @@ public final class TierOnDisk implements AutoCloseable {
         return parts.add("the other site", new SitePair(new SiteContext(cluster, cluster.store(),
                 SealedSites.open(cluster.directory(), master), keys, beans.getBean(SealedIdentities.class),
                 beans.getBean(SealedFunctions.class),
-                new ReplicatedTargets(beans.getBean(TargetRecords.class), routes().keys(),
+                new ReplicatedTargets(NamespaceName.DEFAULT, beans.getBean(TargetRecords.class), routes().keys(),
                         beans.getBean(BackReferences.class).backgroundReads(), routes().engine()),
                 self, (_, _, _) -> false,
-                ReplicationFactory.alarms(routes().engine().alarmBook()), _ -> {
+                ReplicationFactory.alarms(NamespaceName.DEFAULT, routes().engine().alarmBook()), _ -> {
                     throw new IOException("there is no other node");
                 }, clock, new SecureRandom(), Duration.ofMinutes(5))));
     }

@@ -28,6 +28,7 @@ import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.call.AccountCalls;
 import io.spillway.admin.call.S3Calls;
 import io.spillway.admin.call.SiteCalls;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.PageAccess.ForTenants;
 import io.spillway.dashboard.Visit;
@@ -134,7 +135,7 @@ public class BucketSettingsPages {
     HttpResponse<String> startReplication(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         SiteAnswer site = PageAccess.visit(request).call(SiteCalls.replicate(Map.of("add", List.of(bucket))));
-        if (site.buckets().stream().noneMatch(replicated -> replicated.name().equals(bucket))) {
+        if (site.buckets().stream().noneMatch(replicated -> NamespaceName.local(replicated.name()).equals(NamespaceName.local(bucket)))) {
             throw new RefusedException(
                     "Replication of this bucket was ended. Resuming deletes from the secondary what this site no longer has; to do so, run: spillway site replicate --again "
                             + bucket,

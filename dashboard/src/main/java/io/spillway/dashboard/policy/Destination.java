@@ -16,9 +16,11 @@ import io.spillway.admin.BucketsAnswer.Bucket;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.call.ObjectCalls;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Visit;
 import io.spillway.policy.scope.Glob;
 import io.spillway.policy.scope.Scope;
+
 /**
  * A policy that a new rule can go into. A bucket has one policy and a policy has one account, so a rule for all buckets can need
  * several.
@@ -34,9 +36,9 @@ public record Destination(Optional<PolicyAnswer> policy, String account, List<St
         Set<PolicyAnswer> governing = new LinkedHashSet<>();
         Map<String, List<String>> ungoverned = new TreeMap<>();
         for (Bucket one : existingBuckets(visit)) {
-            if (bucket.isEmpty() || bucket.equals(one.bucket())) {
+            if (bucket.isEmpty() || bucket.equals(NamespaceName.local(one.bucket()))) {
                 policies.stream().filter(policy -> governs(policy, one)).findFirst().ifPresentOrElse(governing::add,
-                        () -> ungoverned.computeIfAbsent(one.account(), _ -> new ArrayList<>()).add(one.bucket()));
+                        () -> ungoverned.computeIfAbsent(one.account(), _ -> new ArrayList<>()).add(NamespaceName.local(one.bucket())));
             }
         }
         if (governing.isEmpty() && ungoverned.isEmpty()) {

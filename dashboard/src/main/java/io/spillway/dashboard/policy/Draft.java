@@ -13,9 +13,11 @@ import io.spillway.admin.InsightsAnswer.InsightBar;
 import io.spillway.admin.InsightsAnswer.InsightChart;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.call.PolicyCalls;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.insights.Charts;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
+
 /**
  * The text that the editor opens with.
  *
@@ -60,17 +62,18 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
     /**
      * A new policy with the rule, or the buckets' own policy with the rule added.
      *
-     * @param bucket empty for all buckets
+     * @param selected a bucket; empty for all buckets
      * @param into the ID of the preferred {@link Destination}
      */
-    static Draft ofRule(Visit visit, RuleTemplate rule, String bucket, String into)
+    static Draft ofRule(Visit visit, RuleTemplate rule, String selected, String into)
             throws UnreachableException, RefusedException {
+        String bucket = NamespaceName.local(selected);
         List<PolicyAnswer> policies = List.of(visit.call(PolicyCalls.list()));
         List<Destination> all = Destination.of(visit, policies, bucket);
         Destination chosen = all.stream().filter(one -> one.id().equals(into)).findFirst().orElse(all.getFirst());
         List<Destination> others = all.stream().filter(one -> !one.equals(chosen)).toList();
         if (chosen.policy().isEmpty()) {
-            return new Draft(Optional.empty(), rule.asPolicy(unusedName(policies), chosen.account(), chosen.buckets()),
+            return new Draft(Optional.empty(), rule.asPolicy(unusedName(policies), NamespaceName.local(chosen.account()), chosen.buckets()),
                     "", others);
         }
         String active = chosen.policy().get().text();
@@ -95,7 +98,7 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
 
     /** A text with another policy's name would replace that policy. */
     private static String unusedName(List<PolicyAnswer> policies) {
-        List<String> taken = policies.stream().map(PolicyAnswer::policy).toList();
+        List<String> taken = policies.stream().map(PolicyAnswer::policy).map(NamespaceName::local).toList();
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(number -> number == 1 ? "archive" : "archive-" + number).filter(name -> !taken.contains(name))
                 .findFirst().orElseThrow();

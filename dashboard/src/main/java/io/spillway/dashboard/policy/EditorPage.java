@@ -42,6 +42,7 @@ import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Forecast;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Places;
@@ -64,7 +65,7 @@ public class EditorPage {
         List<TargetAnswer> writable = Stream.of(visit.call(TargetCalls.list()))
                 .filter(target -> !target.state().equals("read only")).toList();
         List<String> targets = writable.stream()
-                .sorted(Comparator.comparing(target -> !target.state().equals("in service"))).map(TargetAnswer::name)
+                .sorted(Comparator.comparing(target -> !target.state().equals("in service"))).map(TargetAnswer::name).map(NamespaceName::local)
                 .toList();
         List<String> words = Stream.concat(targets.stream(), Stream.of(visit.call(PolicyCalls.keywords()))).toList();
         Draft draft = policy == null

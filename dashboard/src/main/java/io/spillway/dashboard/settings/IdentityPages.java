@@ -33,8 +33,10 @@ import io.spillway.admin.SsoAnswer;
 import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.AccountCalls;
 import io.spillway.admin.call.IamCalls;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
+
 /** IAM users with their keys and policies, and single sign-on. */
 @Controller("/settings")
 @ExecuteOn(TaskExecutors.BLOCKING)
@@ -45,8 +47,9 @@ public class IdentityPages {
     HttpResponse<String> identities(HttpRequest<?> request, @QueryValue(defaultValue = "default") String account)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        var view = new Identities(account, Stream
-                .concat(Stream.of(account), Stream.of(visit.call(AccountCalls.list())).map(AccountAnswer::account))
+        String shown = visit.namespace().prefix() + NamespaceName.local(account);
+        var view = new Identities(shown, Stream
+                .concat(Stream.of(shown), Stream.of(visit.call(AccountCalls.list())).map(AccountAnswer::account))
                 .distinct().sorted().toList(),
                 List.of(visit.call(AccessCalls.identities())), List.of(visit.call(IamCalls.policies(account))));
         return Visit.show(out -> JteidentitiesGenerated.render(out, null, visit, view));

@@ -1,5 +1,6 @@
 package io.spillway.dashboard.target;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ public class TargetSetupPages {
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         String name = form.getOrDefault("name", "").strip();
-        if (Stream.of(visit.call(TargetCalls.list())).anyMatch(target -> target.name().equals(name))) {
+        if (Stream.of(visit.call(TargetCalls.list())).anyMatch(target -> NamespaceName.local(target.name()).equals(NamespaceName.local(name)))) {
             // The API would change that target's settings.
             throw new RefusedException("target " + name + " already exists; choose another name",
                     HttpStatus.CONFLICT.getCode());

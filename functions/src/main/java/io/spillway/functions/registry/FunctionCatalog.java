@@ -133,7 +133,7 @@ public final class FunctionCatalog implements Deployments {
         Map<FunctionId, List<Trigger>> triggers = new HashMap<>();
         functions.replaceAll((id, version) -> {
             try {
-                triggers.put(id, version.settings().triggers());
+                triggers.put(id, version.settings().triggers(id.account().namespace()));
                 return version;
             } catch (FunctionException _) {
                 // A later release wrote it. Other accounts must go on.

@@ -100,7 +100,7 @@ public final class FunctionRegistry {
     }
 
     private void awaitWritable(AccountName account) throws FunctionException, ObjectStoreException {
-        rows.awaitWritable();
+        rows.awaitWritable(account);
         requireAccount(account);
     }
 
@@ -112,7 +112,7 @@ public final class FunctionRegistry {
         awaitWritable(id.account());
         settings.check(allowedHosts);
         List<ContainerName> owned = rows.buckets(id.account());
-        for (Trigger trigger : settings.triggers()) {
+        for (Trigger trigger : settings.triggers(id.account().namespace())) {
             Optional<ContainerName> bucket = FunctionSettings.bucket(trigger);
             if (bucket.isPresent() && !owned.contains(bucket.get())) {
                 throw new FunctionException("account " + id.account() + " has no bucket " + bucket.get()
@@ -137,7 +137,7 @@ public final class FunctionRegistry {
     private void write(FunctionId id, String current, String versions) throws ObjectStoreException {
         rows.write(id.account(),
                 Map.of(FunctionCatalog.CURRENT + id.name(), current, FunctionCatalog.VERSIONS + id.name(), versions));
-        rows.awaitWritable();
+        rows.awaitWritable(id.account());
         Set<String> used = new HashSet<>();
         for (FunctionId function : functionsOf(id.account()).toList()) {
             List<FunctionVersion> kept = catalog.versions(function);

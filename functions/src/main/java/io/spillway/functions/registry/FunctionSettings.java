@@ -8,12 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.FunctionException;
 import io.spillway.functions.api.Trigger;
 import io.spillway.functions.trigger.TriggerFilter;
 import io.spillway.functions.trigger.Triggers;
+
 /**
  * The options of a deployment, as they are stored.
  *
@@ -41,14 +43,14 @@ public record FunctionSettings(List<String> on, String filter, String role, Map<
     }
 
     /** Does not compile the filter, which would delay the node's start. */
-    List<Trigger> triggers() throws FunctionException {
+    List<Trigger> triggers(NamespaceName namespace) throws FunctionException {
         List<Trigger> triggers = new ArrayList<>();
         for (String text : on) {
             triggers.add(switch (Triggers.parse(text, "")) {
                 case Trigger.Event(var event, var bucket, var prefix, _) ->
-                    new Trigger.Event(event, bucket, prefix, filter);
-                case Trigger.Get(var bucket, var prefix, _) -> new Trigger.Get(bucket, prefix, filter);
-                case Trigger.Put(var bucket, var prefix, _) -> new Trigger.Put(bucket, prefix, filter);
+                    new Trigger.Event(event, bucket.in(namespace), prefix, filter);
+                case Trigger.Get(var bucket, var prefix, _) -> new Trigger.Get(bucket.in(namespace), prefix, filter);
+                case Trigger.Put(var bucket, var prefix, _) -> new Trigger.Put(bucket.in(namespace), prefix, filter);
                 case Trigger.Schedule schedule -> schedule;
             });
         }
@@ -82,7 +84,7 @@ public record FunctionSettings(List<String> on, String filter, String role, Map<
                     + "; an operator can add it to the setting functions.allowed-hosts");
         }
         if (!filter.isEmpty()) {
-            require(triggers().stream().anyMatch(trigger -> bucket(trigger).isPresent()),
+            require(triggers(NamespaceName.DEFAULT).stream().anyMatch(trigger -> bucket(trigger).isPresent()),
                     "a filter needs a trigger on a bucket; add one, or give an empty filter");
             var _ = TriggerFilter.compile(filter);
         }

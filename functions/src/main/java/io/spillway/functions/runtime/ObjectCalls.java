@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.access.AccessRequest;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -31,6 +30,7 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.functions.sandbox.Guest;
+
 /** The host calls on objects. The store authorises each like the matching S3 request. */
 final class ObjectCalls {
     /** Bounds the heap that a page of long keys takes. */
@@ -85,7 +85,7 @@ final class ObjectCalls {
             keys.add("s3:prefix", request.prefix());
             keys.add("s3:max-keys", MAX_PAGE);
         });
-        return store.list(context, new ContainerName(args.require("bucket")), request).objects().stream()
+        return store.list(context, run.function.id().account().namespace().bucket(args.require("bucket")), request).objects().stream()
                 .map(ObjectCalls::summary);
     }
 
@@ -183,7 +183,7 @@ final class ObjectCalls {
     }
 
     private ObjectRef object(Form args) {
-        ObjectRef named = ObjectRef.current(new ContainerName(args.require("bucket")),
+        ObjectRef named = ObjectRef.current(run.function.id().account().namespace().bucket(args.require("bucket")),
                 new ObjectKey(args.require("key")));
         return reading.filter(pinned -> sameKey(pinned, named))
                 .or(() -> subject.filter(pinned -> sameKey(pinned, named))).orElse(named);
@@ -194,7 +194,7 @@ final class ObjectCalls {
     }
 
     private static String name(ObjectRef object) {
-        return object.container() + "/" + object.key().value();
+        return object.container().local() + "/" + object.key().value();
     }
 
     private RequestContext context(String... permissions) {

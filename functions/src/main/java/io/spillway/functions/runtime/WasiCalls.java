@@ -101,7 +101,7 @@ final class WasiCalls {
         if (!guest.isReusable()) {
             variables.put("SPILLWAY_EVENT", run.invocation.event());
             run.invocation.object().ifPresent(object -> {
-                variables.put("SPILLWAY_BUCKET", object.container().value());
+                variables.put("SPILLWAY_BUCKET", object.container().local());
                 variables.put("SPILLWAY_KEY", object.key().value());
             });
         }

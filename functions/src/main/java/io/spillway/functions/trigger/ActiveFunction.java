@@ -175,7 +175,7 @@ public final class ActiveFunction {
             long position = ports.log().page(bucket.ref(), Optional.empty(), 1).position();
             // The wait keeps writes that arrive during a promotion from being skipped.
             Thread.sleep(Duration.ofSeconds(10));
-            if (position != skipped && !ports.site().isPrimary()) {
+            if (position != skipped && !ports.site().isPrimary(id)) {
                 ports.log().acknowledge(follower(id), bucket.ref(), position);
                 skipped = position;
             }

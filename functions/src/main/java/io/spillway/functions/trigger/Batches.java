@@ -73,7 +73,7 @@ public final class Batches {
         requireCapacity();
         String[] parts = path.split("/", 2);
         AccountName account = delivery.function().id().account();
-        TriggerSite.Bucket bucket = Optional.of(parts[0]).filter(ContainerName::isLegal).map(ContainerName::new)
+        TriggerSite.Bucket bucket = Optional.of(parts[0]).filter(ContainerName::isLegal).map(account.namespace()::bucket)
                 .flatMap(site::bucket)
                 .filter(found -> found.account().equals(account)).orElseThrow(() -> new FunctionException(
                         "account " + account + " has no bucket \"" + parts[0]
@@ -114,7 +114,7 @@ public final class Batches {
     }
 
     private void requireCapacity() throws FunctionException {
-        if (!site.isPrimary()) {
+        if (!site.isPrimary(delivery.function().id())) {
             throw new FunctionException("functions do not run at a secondary site; run the batch at the primary");
         }
         if (list().stream().filter(Batch::active).count() >= MAX_ACTIVE) {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
@@ -24,6 +25,7 @@ import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.Deployments;
 import io.spillway.functions.api.FunctionId;
 import org.jspecify.annotations.Nullable;
+
 /** Keeps the triggers of all functions running on the leader. Without functions it has no thread and polls nothing. */
 public final class FunctionTriggers implements AutoCloseable {
     /** Lists the functions that have stored state. */
@@ -49,7 +51,11 @@ public final class FunctionTriggers implements AutoCloseable {
     public record Ports(TriggerSite site, ChangeLog log, Candidates objects, KeptTexts texts, Dispatcher dispatcher,
             Clock clock) {}
 
-    private record Role(long term, boolean primary) {}
+    private record Role(long term, Set<NamespaceName> secondaries) {
+        boolean isPrimary(FunctionId function) {
+            return !secondaries.contains(function.account().namespace());
+        }
+    }
 
     private record Wanted(Deployment function, List<Optional<TriggerSite.Bucket>> buckets) {}
 
@@ -159,12 +165,12 @@ public final class FunctionTriggers implements AutoCloseable {
     /** Stops all work when the term or the site's role changes. Returns whether this node is the leader. */
     private boolean assumeRole() throws ObjectStoreException {
         Optional<Role> now = !closed && ports.site.isLeader()
-                ? Optional.of(new Role(ports.site.term(), ports.site.isPrimary()))
+                ? Optional.of(new Role(ports.site.term(), ports.site.secondaries()))
                 : Optional.empty();
         if (!now.equals(role)) {
-            if (now.isPresent() && !now.get().primary) {
-                for (ActiveFunction function : active.values()) {
-                    function.demote();
+            for (Map.Entry<FunctionId, ActiveFunction> function : active.entrySet()) {
+                if (now.isPresent() && !now.get().isPrimary(function.getKey())) {
+                    function.getValue().demote();
                 }
             }
             stopAll();
@@ -183,7 +189,7 @@ public final class FunctionTriggers implements AutoCloseable {
         if (!wanted.equals(reconciled.get(function.id()))) {
             reconciled.remove(function.id());
             active.computeIfAbsent(function.id(), _ -> new ActiveFunction(function, ports, () -> window))
-                    .reconcile(function, deployments.declaredTriggers(function), role.orElseThrow().primary);
+                    .reconcile(function, deployments.declaredTriggers(function), role.orElseThrow().isPrimary(function.id()));
             reconciled.put(function.id(), wanted);
         }
     }

@@ -2,11 +2,15 @@ package io.spillway.functions.trigger;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.functions.api.FunctionId;
+
 /** What triggers need to know about this site's metadata. */
 public interface TriggerSite {
     boolean isLeader();
@@ -15,7 +19,12 @@ public interface TriggerSite {
     long term();
 
     /** False at a secondary site, and during a failover. */
-    boolean isPrimary();
+    default boolean isPrimary(FunctionId function) {
+        return !secondaries().contains(function.account().namespace());
+    }
+
+    /** The namespaces whose primary is another site. */
+    Set<NamespaceName> secondaries();
 
     /** Waits until this node's metadata and deployments include every acknowledged change. */
     void awaitCurrent() throws ObjectStoreException;

@@ -5,12 +5,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.Caller;
 import io.spillway.identity.credential.ParsedPolicies;
@@ -22,6 +24,7 @@ import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
 import io.spillway.policy.access.AccessPolicy;
+
 /** One request to STS. It writes nothing. */
 final class StsCall {
     private static final int MIN_SECONDS = 900;
@@ -29,7 +32,7 @@ final class StsCall {
     /** As at AWS. */
     private static final int MAX_POLICY_ARNS = 10;
     private static final Pattern ROLE_ARN = Pattern
-            .compile("arn:aws:iam::([a-z0-9][a-z0-9._-]{0,63}):role/[!-~]{1,600}");
+            .compile("arn:aws:iam::(" + NamespaceName.PREFIX + "[a-z0-9][a-z0-9._-]{0,63}):role/[!-~]{1,600}");
 
     final ActionParameters parameters;
     private final ActionAuthoriser authoriser;
@@ -70,14 +73,14 @@ final class StsCall {
     Map<String, ?> assumeRole(Caller caller) throws IamException {
         parameters.optional("ExternalId", "[\\w+=,.@:/-]{2,1224}")
                 .ifPresent(id -> authoriser.set("sts:ExternalId", id));
-        Target target = target(caller.arn());
+        Target target = target(caller.arn(), caller.key().account().namespace()::contains);
         authoriser.requireTrust(caller, target.account, target.role);
         return issue(target, caller.limit(end(target)), caller.sources(), Map.of());
     }
 
     Map<String, ?> assumeRole(ExternalUser user) throws IamException {
         store.awaitCurrent();
-        Target target = target(user.name());
+        Target target = target(user.name(), _ -> true);
         authoriser.requireTrust(user, target.account, target.role);
         Map<String, List<String>> keys = new HashMap<>(user.sessionKeys());
         keys.put("aws:federatedprovider", List.of(user.providerArn(target.account.name())));
@@ -88,13 +91,13 @@ final class StsCall {
         return result;
     }
 
-    private Target target(String who) throws IamException {
+    private Target target(String who, Predicate<AccountName> visible) throws IamException {
         String arn = parameters.required("RoleArn", ROLE_ARN.pattern());
         String name = parameters.required("RoleSessionName", ActionParameters.NAME + "{2,64}");
         authoriser.set("sts:RoleSessionName", name);
         AccountEntities account = store.account(new AccountName(ROLE_ARN.matcher(arn).replaceFirst("$1")));
         return new Target(account,
-                account.byArn(EntityKind.ROLE, arn).orElseThrow(() -> authoriser.untrusted(who, arn)), name);
+                account.byArn(EntityKind.ROLE, arn).filter(_ -> visible.test(account.name())).orElseThrow(() -> authoriser.untrusted(who, arn)), name);
     }
 
     private Instant end(Target target) throws IamException {

@@ -106,7 +106,7 @@ public final class EntityStore {
     }
 
     private boolean write(AccountEntities account, String id, String document) throws IamException {
-        Optional<String> primary = documents.primaryElsewhere();
+        Optional<String> primary = documents.primaryElsewhere(account.name());
         if (primary.isPresent()) {
             throw new IamException(Code.ACCESS_DENIED,
                     "This site is a standby; make the change at site " + primary.get() + ".");

@@ -58,7 +58,7 @@ class Ec2MachinesIT {
     }
 
     private Contents contents(String processor, String invitation) {
-        return new Contents(archive, processor, "c0ffee", invitation, 9320, "198.51.100.7/32");
+        return new Contents(archive, processor, "c0ffee", invitation, 9320, "198.51.100.7/32", "default", "");
     }
 
     @Test

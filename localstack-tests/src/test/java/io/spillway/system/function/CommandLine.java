@@ -15,12 +15,12 @@ import io.spillway.system.command.CommandProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The commands of one appliance. Each takes words that are split at spaces, and then further arguments. */
-record CommandLine(List<Object> options) {
-    static CommandLine of(Path data) {
+public record CommandLine(List<Object> options) {
+    public static CommandLine of(Path data) {
         return new CommandLine(List.of("--data", data));
     }
 
-    static Path example(String name) {
+    public static Path example(String name) {
         return Path.of("../functions/examples/wasm", name + ".wasm");
     }
 
@@ -33,26 +33,26 @@ record CommandLine(List<Object> options) {
         return Files.write(folder.resolve(name + units + ".wasm"), padded);
     }
 
-    CommandProcess run(String words, Object... more) {
+    public CommandProcess run(String words, Object... more) {
         List<Object> arguments = new ArrayList<>(List.of(words.split(" ", -1)));
         Collections.addAll(arguments, more);
         arguments.addAll(options);
         return CommandProcess.within(arguments.toArray());
     }
 
-    String done(String words, Object... more) {
+    public String done(String words, Object... more) {
         CommandProcess command = run(words, more);
         assertThat(command.code()).as(command.err() + command.out()).isZero();
         return command.out();
     }
 
-    String refused(String words, Object... more) {
+    public String refused(String words, Object... more) {
         CommandProcess command = run(words, more);
         assertThat(command.code()).as(command.err() + command.out()).isOne();
         return (command.err() + command.out()).replaceAll("\\s+", " ");
     }
 
-    JsonNode json(String words) throws IOException {
+    public JsonNode json(String words) throws IOException {
         return new ObjectMapper().readTree(done(words, "--json"));
     }
 }

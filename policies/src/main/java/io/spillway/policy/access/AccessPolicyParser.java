@@ -9,12 +9,13 @@ import java.util.Set;
 
 import io.spillway.policy.access.AccessPolicy.Kind;
 import io.spillway.policy.access.Statement.Element;
+import io.spillway.policy.scope.QualifiedName;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a document against IAM's grammar. It refuses every element that it does not know. */
 final class AccessPolicyParser {
     private static final String VERSION = "2012-10-17";
-    private static final String ACCOUNT = "[a-z0-9][a-z0-9._-]{0,63}";
+    private static final String ACCOUNT = QualifiedName.PREFIX + "[a-z0-9][a-z0-9._-]{0,63}";
 
     private final String name;
     private final Kind kind;

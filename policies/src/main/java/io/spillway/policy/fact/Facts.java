@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.spillway.policy.scope.QualifiedName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,8 +145,8 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
             case NamedFact.KEY -> Optional.ofNullable(key);
             case NamedFact.NAME -> Optional.ofNullable(key).map(Facts::nameOf);
             case NamedFact.EXTENSION -> Optional.ofNullable(key).map(Facts::extensionOf);
-            case NamedFact.CONTAINER -> Optional.ofNullable(container);
-            case NamedFact.ACCOUNT -> Optional.ofNullable(account);
+            case NamedFact.CONTAINER -> Optional.ofNullable(container).map(QualifiedName::local);
+            case NamedFact.ACCOUNT -> Optional.ofNullable(account).map(QualifiedName::local);
             case TagFact(String tag) -> Optional.ofNullable(tags).map(all -> all.get(tag));
             case MetadataFact(String name) -> Optional.ofNullable(metadata).map(all -> all.get(name));
         };

@@ -12,6 +12,7 @@ import io.spillway.policy.fact.Facts.FlagFact;
 import io.spillway.policy.fact.Facts.NamedFact;
 import io.spillway.policy.fact.Facts.TextFact;
 import io.spillway.policy.fact.Truth;
+import io.spillway.policy.scope.QualifiedName;
 
 /**
  * A checked condition as data, under three-valued logic: a leaf whose fact is missing is unknown, {@code and}, {@code or} and
@@ -36,9 +37,9 @@ public sealed interface Predicate {
             case Or(List<Predicate> parts) -> or(parts.stream().map(part -> part.inContainer(account, container))
                     .toList());
             case Not(Predicate part) -> not(part.inContainer(account, container));
-            case TextIs text when text.fact() == NamedFact.ACCOUNT -> new Constant(text.match().holds(account, text
+            case TextIs text when text.fact() == NamedFact.ACCOUNT -> new Constant(text.match().holds(QualifiedName.local(account), text
                     .text()));
-            case TextIs text when text.fact() == NamedFact.CONTAINER -> new Constant(text.match().holds(container, text
+            case TextIs text when text.fact() == NamedFact.CONTAINER -> new Constant(text.match().holds(QualifiedName.local(container), text
                     .text()));
             case TextIn in when in.fact() == NamedFact.ACCOUNT -> new Constant(in.values().contains(account));
             case TextIn in when in.fact() == NamedFact.CONTAINER -> new Constant(in.values().contains(container));

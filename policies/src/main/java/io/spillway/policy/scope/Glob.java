@@ -17,7 +17,8 @@ public record Glob(String pattern) {
         return LEGAL.matcher(pattern).matches();
     }
 
-    public boolean matches(String name) {
+    public boolean matches(String qualified) {
+        String name = QualifiedName.local(qualified);
         // A name is a pattern without stars; row[j]: the part of the pattern read so far matches the first j characters.
         boolean[] row = new boolean[name.length() + 1];
         row[0] = true;

@@ -6,7 +6,7 @@ import java.util.Optional;
 /** The containers of one account that a policy applies to. */
 public record Scope(String account, List<Glob> containers) {
     private static final String ANY_ACCOUNT = "*";
-    /** All containers of all accounts. No policy can say that; it is for one of which nobody knows what it is for. */
+    /** All containers of a namespace. No policy can say that; it is for one of which nobody knows what it is for. */
     public static final Scope EVERYTHING = new Scope(ANY_ACCOUNT, List.of(new Glob("*")));
 
     public Scope {
@@ -27,7 +27,7 @@ public record Scope(String account, List<Glob> containers) {
     }
 
     private boolean concerns(String other) {
-        return account.equals(other) || account.equals(ANY_ACCOUNT);
+        return account.equals(other) || account.equals(QualifiedName.prefix(other) + ANY_ACCOUNT);
     }
 
     /** Where two scopes meet: one container may have one active policy only. */

@@ -92,7 +92,7 @@ public final class DivergentChanges {
 
     /** Reads a page of the changes that this site keeps. */
     public DivergentChangePage page(DivergenceQuery wanted, Cursor after) throws ObjectStoreException {
-        List<ContainerEntry> containers = directory.accounts().stream()
+        List<ContainerEntry> containers = context.accounts().stream()
                 .flatMap(account -> directory.containersOf(account).stream())
                 .filter(container -> wanted.bucket().map(container.name()::equals).orElse(true)
                         && container.name().value().compareTo(after.bucket()) >= 0)

@@ -131,7 +131,7 @@ public final class DivergentWrites {
     }
 
     private Stream<ContainerEntry> containers(DivergenceQuery wanted) {
-        return directory.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
+        return members.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
                 .filter(container -> wanted.bucket().map(container.name()::equals).orElse(true));
     }
 
@@ -516,7 +516,7 @@ public final class DivergentWrites {
     }
 
     public void countAll() {
-        directory.accounts().forEach(
+        members.accounts().forEach(
                 account -> directory.containersOf(account).forEach(container -> count(container.ref())));
     }
 
@@ -538,6 +538,9 @@ public final class DivergentWrites {
     /** Keeps the log of what clients do no longer where nothing is left to decide. */
     public void forgetChanges() throws ObjectStoreException, IOException {
         ChangesSinceFailover.forget(directory.changeLog(), container -> {
+            if (members.isForeign(container)) {
+                return false;
+            }
             Optional<ContainerName> bucket = directory.findContainer(container).map(ContainerEntry::name);
             var all = new DivergenceQuery(bucket, Optional.empty(), "", Optional.empty());
             return told.test(container) && list(all, Optional.empty()).objects().isEmpty()

@@ -68,7 +68,7 @@ public final class FailoverDrill {
 
     public DrillReport run(Instant complete) {
         Instant begun = members.clock().instant();
-        List<ContainerEntry> containers = new ArrayList<>(directory.accounts().stream()
+        List<ContainerEntry> containers = new ArrayList<>(members.accounts().stream()
                 .flatMap(account -> directory.containersOf(account).stream()).toList());
         Collections.shuffle(containers, members.random());
         List<BucketDrill> buckets = new ArrayList<>();
@@ -77,7 +77,7 @@ public final class FailoverDrill {
         }
         buckets.sort((one, other) -> one.name().compareTo(other.name()));
         return new DrillReport(begun, complete, Duration.between(begun, members.clock().instant()),
-                members.keys().list().size(), buckets);
+                (int) members.keys().list().stream().filter(key -> members.namespace().contains(key.account())).count(), buckets);
     }
 
     private BucketDrill look(ContainerEntry container, boolean isTried) {

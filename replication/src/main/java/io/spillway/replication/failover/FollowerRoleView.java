@@ -39,7 +39,7 @@ public final class FollowerRoleView {
 
     private boolean isSure(String now) {
         if (!now.equals(known)) {
-            known = directory.texts().find(SURE).orElse("");
+            known = directory.texts().find(sites.namespace().qualify(SURE)).orElse("");
         }
         return now.equals(known);
     }
@@ -54,7 +54,7 @@ public final class FollowerRoleView {
         String now = text(term, writing);
         if (!now.equals(known) && !directory.members().isEmpty()) {
             try {
-                directory.texts().keep(SURE, now);
+                directory.texts().keep(sites.namespace().qualify(SURE), now);
                 known = now;
             } catch (ObjectStoreException e) {
                 throw new IllegalStateException("the other nodes are not told now: " + e.getMessage(), e);

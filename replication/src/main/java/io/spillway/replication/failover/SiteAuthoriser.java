@@ -2,8 +2,9 @@ package io.spillway.replication.failover;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
@@ -14,9 +15,9 @@ public final class SiteAuthoriser implements Authoriser {
     private static final Duration SOON = Duration.ofSeconds(1);
 
     private final Authoriser next;
-    private final Supplier<Optional<Site>> site;
+    private final Function<NamespaceName, Optional<Site>> site;
 
-    public SiteAuthoriser(Authoriser next, Supplier<Optional<Site>> site) {
+    public SiteAuthoriser(Authoriser next, Function<NamespaceName, Optional<Site>> site) {
         this.site = site;
         this.next = next;
     }
@@ -25,7 +26,7 @@ public final class SiteAuthoriser implements Authoriser {
     public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
             throws ObjectStoreException {
         next.authorise(context, action, resource, stored);
-        Optional<Site> other = action.isRead() ? Optional.empty() : site.get();
+        Optional<Site> other = action.isRead() ? Optional.empty() : site.apply(resource.owner().namespace());
         if (other.isPresent()) {
             switch (other.get().role()) {
                 case WRITES -> {

@@ -73,6 +73,11 @@ public sealed interface Message {
     /** What the writing site says. */
     sealed interface Said extends Message {}
 
+    /** A request about one container. */
+    sealed interface OfContainer extends Said {
+        ContainerRef container();
+    }
+
     /** What the other one answers. */
     sealed interface Answered extends Message {}
 
@@ -172,16 +177,16 @@ public sealed interface Message {
     record MissingRows(List<String> names) implements Answered {}
 
     /** Asks where a container stands. */
-    record Where(ContainerRef container) implements Said {}
+    record Where(ContainerRef container) implements OfContainer {}
 
     /** @param targets fingerprints of those in which the site that says this may remove something */
-    record Take(ContainerRef container, Section section, Set<String> targets) implements Said {}
+    record Take(ContainerRef container, Section section, Set<String> targets) implements OfContainer {}
 
     /** Both sites have written behind this position, and the one that says this has been chosen since. */
-    record GoBack(ContainerRef container, long position) implements Said {}
+    record GoBack(ContainerRef container, long position) implements OfContainer {}
 
     /** Asks whether a stretch holds the same there. */
-    record Compare(ContainerRef container, Check check) implements Said {}
+    record Compare(ContainerRef container, Check check) implements OfContainer {}
 
     /** @param there the same of the other site; another position says nothing */
     record Compared(Check there) implements Answered {}
@@ -213,7 +218,7 @@ public sealed interface Message {
     /** Where metachunks of an object are in a target that both sites read. The answer is {@link Here}, with how many there are. */
     record Places(ContainerRef container, ObjectKey key, VersionId version, List<Metachunk> metachunks)
             implements
-                Said {}
+                OfContainer {}
 
     /** @param staged metachunks that are there */
     record Lacking(VersionId version, int staged) {}
@@ -221,7 +226,7 @@ public sealed interface Message {
     /** A piece of an object that is not small. Its bytes travel behind the CBOR, see {@link MessageFormat}. */
     record Bytes(ContainerRef container, VersionId version, Piece piece, @JsonIgnore ByteBuffer bytes)
             implements
-                Said,
+                OfContainer,
                 Answered {}
 
     /** How much of the metachunk is there. */
@@ -231,7 +236,7 @@ public sealed interface Message {
     record Offer(long epoch) implements Said {}
 
     /** Asks for what a slot holds, which never came to the site that was chosen. */
-    record Lend(ContainerRef container, ObjectKey key, VersionId slot, Optional<Integer> level) implements Said {}
+    record Lend(ContainerRef container, ObjectKey key, VersionId slot, Optional<Integer> level) implements OfContainer {}
 
     /**
      * @param version empty if the other site lacks it too
@@ -250,7 +255,7 @@ public sealed interface Message {
      * @param offset of the metachunk
      * @param at where the piece begins in it
      */
-    record LendBytes(ContainerRef container, Item.Version version, long offset, long at) implements Said {}
+    record LendBytes(ContainerRef container, Item.Version version, long offset, long at) implements OfContainer {}
 
     /** Has the site that follows prove that it could take the writes, or asks for the result. */
     record BeginDrill(long number) implements Said {}
@@ -269,7 +274,7 @@ public sealed interface Message {
     record ChangePage(DivergentChangePage page) implements Answered {}
 
     /** The primary has merged the locks of these changes, or an operator has resolved them. */
-    record SettleChanges(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) implements Said {}
+    record SettleChanges(ContainerRef container, List<Long> ids, DivergentChange.Scope scope) implements OfContainer {}
 
     /** Asks for a piece of what was left behind, from a byte on. */
     record ReadLeft(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from,
@@ -280,14 +285,14 @@ public sealed interface Message {
     record LeftPiece(ObjectHead head, Instant modified, byte[] bytes, Optional<String> keys) implements Answered {}
 
     /** A person does not want these any more, or the writing site has {@code taken} them. */
-    record DropLeft(ContainerRef container, List<VersionId> versions, boolean taken) implements Said {}
+    record DropLeft(ContainerRef container, List<VersionId> versions, boolean taken) implements OfContainer {}
 
     /**
      * Asks whether copies are whole that nobody changes any more. The answer may be about the first of them only.
      *
      * @param read bytes of the first one that were read before
      */
-    record LookAtCopies(ContainerRef container, List<CopyClaim> versions, long read) implements Said {}
+    record LookAtCopies(ContainerRef container, List<CopyClaim> versions, long read) implements OfContainer {}
 
     /** @param read bytes of the version behind these that were read so far */
     record Copies(List<Copy> copies, long read) implements Answered {}

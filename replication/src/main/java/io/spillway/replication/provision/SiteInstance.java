@@ -28,6 +28,7 @@ import io.spillway.cloud.api.machine.RentedMachines.Cost;
 import io.spillway.cloud.api.machine.RentedMachines.Machine;
 import io.spillway.cloud.api.machine.RentedMachines.Size;
 import io.spillway.cloud.api.machine.RentedMachines.State;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.text.DataSize;
 
 /** The cloud instance of one site. Every step can be repeated after a failure, since the cloud holds all the state. */
@@ -104,8 +105,9 @@ public final class SiteInstance implements AutoCloseable {
      *
      * @param from the only address that may reach it; by default this machine's public address
      * @param file the package to install; by default the running build
+     * @param region the S3 region of a namespace other than the default one
      */
-    public void launch(Size size, Optional<String> from, Optional<Path> file)
+    public void launch(Size size, Optional<String> from, Optional<Path> file, NamespaceName namespace, String region)
             throws CloudException, ProvisioningException, IOException, InterruptedException {
         String clients = from.isPresent() ? from.get() : machines.clients();
         Path scratch = Files.createTempDirectory("spillway-launch-");
@@ -113,7 +115,7 @@ public final class SiteInstance implements AutoCloseable {
         try {
             Path archive = file.isPresent() ? file.get() : SitePackage.thisBuild(packed);
             machines.launch(name, size, new Contents(archive, SitePackage.processor(archive),
-                    SitePackage.sha256(archive), invitation(), PORT, clients), progress);
+                    SitePackage.sha256(archive), invitation(), PORT, clients, namespace.value(), region), progress);
         } finally {
             Files.deleteIfExists(packed);
             Files.delete(scratch);

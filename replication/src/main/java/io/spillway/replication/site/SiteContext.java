@@ -9,8 +9,11 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -31,9 +34,23 @@ public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sit
         SealedIdentities identities, SealedFunctions functions,
         LocalTargets targets, ClusterId self, BucketSelector choice, AlarmSink alarms, LeaderRelay leader, Clock clock,
         SecureRandom random, Duration rpo) {
+    /** The namespace of this pairing. Nothing of another is sent, accepted or fenced. */
+    public NamespaceName namespace() {
+        return sites.namespace();
+    }
+
+    public List<AccountName> accounts() {
+        return node.directory().accounts().stream().filter(namespace()::contains).toList();
+    }
+
+    /** Whether a container is known to belong to another namespace. */
+    public boolean isForeign(ContainerRef container) {
+        return node.directory().findContainer(container).filter(entry -> !namespace().contains(entry.account())).isPresent();
+    }
+
     /** Whether the other site gets a bucket: since an operator has named it, or its policy does. */
     public boolean isChosen(Site site, List<String> patterns, ContainerEntry container) {
-        return patterns.stream().anyMatch(pattern -> matches(pattern, container.name().value()))
+        return patterns.stream().anyMatch(pattern -> matches(pattern, container.name().local()))
                 || choice.isChosen(site.name(), container.account(), container.name());
     }
 

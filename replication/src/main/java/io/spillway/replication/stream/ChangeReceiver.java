@@ -22,6 +22,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Arrived;
@@ -60,14 +61,20 @@ public final class ChangeReceiver {
     private final Map<ContainerRef, Boolean> sent = new ConcurrentHashMap<>();
     private final PointerVerifier proofs;
     private final LocalTargets local;
+    private final NamespaceName namespace;
 
-    public ChangeReceiver(ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs, LocalTargets local) {
+    public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs, LocalTargets local) {
         this.directory = node.directory();
         this.stream = directory.stream();
         this.chunks = node.arriving();
         this.keys = keys;
         this.proofs = proofs;
         this.local = local;
+        this.namespace = namespace;
+    }
+
+    private List<AccountName> accounts() {
+        return directory.accounts().stream().filter(namespace::contains).toList();
     }
 
     private interface Work {
@@ -95,7 +102,7 @@ public final class ChangeReceiver {
 
     /** Accounts of which the other site decides over something here. */
     public Set<AccountName> sharedAccounts() {
-        return directory.accounts().stream()
+        return accounts().stream()
                 .filter(account -> directory.containersOf(account).stream()
                         .anyMatch(container -> !isOwn(container.ref())))
                 .collect(Collectors.toCollection(HashSet::new));
@@ -317,7 +324,7 @@ public final class ChangeReceiver {
         Set<AccountName> shared = sharedAccounts();
         accounts.containers().forEach(container -> shared.add(container.account()));
         keys.takeOver(accounts.keys(),
-                account -> shared.contains(account) || directory.containersOf(account).isEmpty());
+                account -> shared.contains(account) || (namespace.contains(account) && directory.containersOf(account).isEmpty()));
         Map<String, String> problems = new TreeMap<>();
         List<String> kept = new ArrayList<>();
         remove(accounts, problems, kept);
@@ -364,7 +371,7 @@ public final class ChangeReceiver {
     /** A bucket goes when it is gone at the other site and everything in it is; until then this is tried again. */
     private void remove(Message.Accounts accounts, Map<String, String> problems, List<String> kept) {
         Set<ContainerRef> there = there(accounts);
-        for (AccountName account : directory.accounts()) {
+        for (AccountName account : accounts()) {
             for (ContainerEntry container : directory.containersOf(account)) {
                 if (!there.contains(container.ref()) && isFollowing(container.ref())) {
                     problem(container).ifPresent(problem -> {

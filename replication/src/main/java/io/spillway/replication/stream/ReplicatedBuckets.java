@@ -57,7 +57,7 @@ public final class ReplicatedBuckets {
     }
 
     public List<ContainerEntry> containers() {
-        return directory.accounts().stream().flatMap(account -> directory.containersOf(account).stream()).toList();
+        return members.accounts().stream().flatMap(account -> directory.containersOf(account).stream()).toList();
     }
 
     /**

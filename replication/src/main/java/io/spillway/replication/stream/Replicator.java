@@ -125,7 +125,7 @@ public final class Replicator implements AutoCloseable {
 
     /** Whether this site has IAM data that the standby's format level cannot store. */
     public boolean withholdsIdentities() {
-        return told != null && levelThere < FormatLevel.V24.number() && !members.identities().revisions().isEmpty();
+        return told != null && levelThere < FormatLevel.V24.number() && members.identities().revisions().keySet().stream().anyMatch(members.namespace()::contains);
     }
 
     /** Has all that has changed sent, and answers up to which time nothing is missing there but what is late. */
@@ -180,7 +180,7 @@ public final class Replicator implements AutoCloseable {
 
     /** Why the standby lacks functions of this site. */
     public Optional<String> functionProblem() {
-        return told != null && levelThere < FormatLevel.V24.number() && !members.functions().names("").isEmpty()
+        return told != null && levelThere < FormatLevel.V24.number() && members.functions().names("").stream().anyMatch(members.namespace()::contains)
                 ? Optional.of("upgrade the standby and run there: spillway upgrade finish")
                 : functions.problem();
     }
@@ -223,6 +223,7 @@ public final class Replicator implements AutoCloseable {
             changed.addAll(page);
             page = directory.changeLog().pending(ChangeSender.FOLLOWER, Optional.of(page.getLast()), PAGE);
         }
+        changed.removeIf(members::isForeign);
         return changed;
     }
 
@@ -335,7 +336,7 @@ public final class Replicator implements AutoCloseable {
         List<ContainerRef> others = new ArrayList<>();
         Set<AccountName> there = new HashSet<>();
         Map<String, Map<Limit, Long>> limits = new TreeMap<>();
-        for (AccountName account : directory.accounts()) {
+        for (AccountName account : members.accounts()) {
             limits.put(account.value(), directory.ownLimits(account));
             for (ContainerEntry container : directory.containersOf(account)) {
                 // Policies are each site's own. What came from the other site goes back there until somebody here chooses.
@@ -350,7 +351,7 @@ public final class Replicator implements AutoCloseable {
                 }
             }
         }
-        Predicate<AccountName> shared = account -> there.contains(account) || directory.containersOf(account).isEmpty();
+        Predicate<AccountName> shared = account -> there.contains(account) || (members.namespace().contains(account) && directory.containersOf(account).isEmpty());
         Answered answer = link.say(new Message.Accounts(as, members.keys().share(shared), limits, sent, others,
                 site.buckets(), site.strict(), targets.keysOf(there), members.identities().share(shared)));
         if (!(answer instanceof Message.Adopted(Map<String, String> troubles, List<String> kept, List<ContainerRef> copied))) {

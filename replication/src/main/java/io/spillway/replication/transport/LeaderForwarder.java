@@ -63,7 +63,7 @@ public final class LeaderForwarder implements AutoCloseable {
 
     /** As {@link SitePair#admit}. */
     public Optional<PeerCall> admit(String path, String ticket) {
-        boolean letsIn = path.equals(PeerCall.PAIR)
+        boolean letsIn = PeerCall.operation(path).equals(PeerCall.PAIR)
                 ? isInvited(path, ticket)
                 : members.sites().find()
                         .flatMap(site -> new PairKey(site.secret(), members.random()).head(path, ticket)).isPresent();

@@ -143,8 +143,8 @@ public final class PeerSiteClient implements AutoCloseable {
                 Matcher reason = REASON.matcher(body.begin());
                 throw new IOException(endpoint + " answered with status " + status
                         + (status == 403
-                                ? path.equals(PeerCall.PAIR)
-                                        ? ": the invitation is wrong, used, or older than an hour; make a new one there,"
+                                ? PeerCall.operation(path).equals(PeerCall.PAIR)
+                                        ? ": the invitation is wrong, used, or older than an hour; make a new one there, in the same namespace,"
                                                 + " with: spillway site invite"
                                         : ": it does not know this site"
                                 : reason.find()

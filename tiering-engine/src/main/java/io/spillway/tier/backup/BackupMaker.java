@@ -21,6 +21,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.ContainerBackups;
@@ -274,6 +275,13 @@ public final class BackupMaker {
         return remote;
     }
 
+    /** A target of the default namespace backs up the whole cluster, and any other only its own namespace. */
+    boolean belongsIn(Target target, ContainerRef container) throws ObjectStoreException {
+        NamespaceName owner = NamespaceName.of(target.name());
+        return owner.isDefault()
+                || candidates.container(container).filter(entry -> owner.contains(entry.account())).isPresent();
+    }
+
     /** What people call the container, or its reference if nobody knows. */
     String name(ContainerRef container) {
         try {
@@ -333,6 +341,9 @@ public final class BackupMaker {
             long made = tools.time().millis();
             tools.failpoints().before(Step.NAMESPACE_COPY);
             long index = namespace.copyNamespaceTo(scratch);
+            if (!NamespaceName.DEFAULT.contains(target.name())) {
+                namespace.reduceTo(NamespaceName.of(target.name()), scratch);
+            }
             tools.failpoints().after(Step.NAMESPACE_COPY);
             BackupFolder.Sent sent = folder.put(name(Math.max(0, index), made),
                     FileSource.of(scratch), target.keys().ofNamespace(), Step.NAMESPACE_PUT, tools.time().instant());

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.tier.backup.BackupReport.End;
@@ -59,7 +60,7 @@ public final class FullBackup {
                 }
                 page = containers.containers(Optional.of(page.getLast()), PAGE);
             }
-            if (failures.isEmpty()) {
+            if (failures.isEmpty() && NamespaceName.DEFAULT.contains(target.name())) {
                 maker.allMade();
             }
             bytes += maker.backUpNamespace(target).object().length();
@@ -71,7 +72,9 @@ public final class FullBackup {
 
     private void container(ContainerRef container, BackupListing listing) throws CloudException, IOException {
         try {
-            count(target.members().size() == 1 ? maker.backUp(container, target, listing) : maker.backUp(container, target));
+            if (maker.belongsIn(target, container)) {
+                count(target.members().size() == 1 ? maker.backUp(container, target, listing) : maker.backUp(container, target));
+            }
         } catch (ObjectStoreException e) {
             failures.add(new Failure(maker.name(container), String.valueOf(e.getMessage())));
         }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.tier.recall.RecallJob.Amount;
@@ -49,6 +50,9 @@ record KeptRecallJob(RecallJob job, Optional<Position> at, int round, long asked
             add(lines, "account", bucket.account().value());
             add(lines, "container", bucket.ref().value());
         });
+        if (!selection.namespace().isDefault()) {
+            add(lines, "namespace", selection.namespace());
+        }
         add(lines, "prefix", selection.prefix());
         selection.policy().ifPresent(policy -> add(lines, "policy", policy));
         selection.rule().ifPresent(rule -> add(lines, "rule", rule));
@@ -89,7 +93,8 @@ record KeptRecallJob(RecallJob job, Optional<Position> at, int round, long asked
         Optional<ContainerEntry> bucket = find(values, "bucket").map(name -> new ContainerEntry(
                 new ContainerRef(get(values, "container")), new AccountName(get(values, "account")),
                 new ContainerName(name)));
-        var selection = new RecallSelection(bucket, get(values, "prefix"), find(values, "policy"),
+        var selection = new RecallSelection(find(values, "namespace").map(NamespaceName::new).orElse(NamespaceName.DEFAULT),
+                bucket, get(values, "prefix"), find(values, "policy"),
                 find(values, "rule"), find(values, "since").map(Instant::parse),
                 find(values, "before").map(Instant::parse),
                 values.keySet().stream().filter(name -> name.startsWith(TAG)).sorted()

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent;
@@ -14,7 +15,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 /**
  * Which objects are to come back: those that fulfil all of this.
  *
- * @param bucket empty for all
+ * @param bucket empty for all of the namespace
  * @param prefix of their keys
  * @param policy one of whose rules moved them
  * @param rule that moved them
@@ -24,7 +25,7 @@ import io.spillway.cluster.api.transition.TransitionState;
  * @param staying whether a stay was named. Only then it replaces a longer one, and those that are here already with a stay get it too;
  *        only keys and tags find such
  */
-public record RecallSelection(Optional<ContainerEntry> bucket, String prefix, Optional<String> policy,
+public record RecallSelection(NamespaceName namespace, Optional<ContainerEntry> bucket, String prefix, Optional<String> policy,
         Optional<String> rule, Optional<Instant> since, Optional<Instant> before, List<String> tags, boolean staying) {
     /** A step of a timeline is called after it. */
     private static final String TIMELINE_STEP = ", after ";

@@ -137,8 +137,14 @@ public final class RecallWalk {
                     ? candidates.container(selection.bucket().get().ref())
                     : Optional.empty();
         }
-        return candidates.containers(Optional.of(from.bucket()).filter(name -> !name.isEmpty())
-                .map(ContainerName::new), 1).stream().findFirst();
+        Optional<ContainerName> after = Optional.of(from.bucket()).filter(name -> !name.isEmpty()).map(ContainerName::new);
+        while (true) {
+            Optional<ContainerEntry> next = candidates.containers(after, 1).stream().findFirst();
+            if (next.isEmpty() || selection.namespace().contains(next.get().account())) {
+                return next;
+            }
+            after = next.map(ContainerEntry::name);
+        }
     }
 
     /** Ids of moves begin with their time. */

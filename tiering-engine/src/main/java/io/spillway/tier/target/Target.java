@@ -1,5 +1,6 @@
 package io.spillway.tier.target;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         // If one of them can be read at once, so can the pair.
         String shown = ObjectStat.isArchive(first.storageClass()) && ObjectStat.isArchive(second.storageClass())
                 ? first.storageClass()
-                : name;
+                : NamespaceName.local(name);
         return new Target(name, shown, store, () -> {
             first.ownership().prove();
             second.ownership().prove();

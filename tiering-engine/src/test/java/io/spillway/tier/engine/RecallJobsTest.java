@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -64,7 +65,7 @@ class RecallJobsTest extends EngineScenario {
     }
 
     private RecallSelection prefix(String prefix) throws Exception {
-        return new RecallSelection(Optional.of(node.bucket()), prefix, Optional.empty(), Optional.empty(),
+        return new RecallSelection(NamespaceName.DEFAULT, Optional.of(node.bucket()), prefix, Optional.empty(), Optional.empty(),
                 Optional.empty(), Optional.empty(), List.of(), false);
     }
 
@@ -139,7 +140,7 @@ class RecallJobsTest extends EngineScenario {
     }
 
     private static RecallSelection tagged(Optional<String> rule, String... tags) {
-        return new RecallSelection(Optional.empty(), "", rule.map(_ -> "archive"), rule, Optional.empty(),
+        return new RecallSelection(NamespaceName.DEFAULT, Optional.empty(), "", rule.map(_ -> "archive"), rule, Optional.empty(),
                 Optional.empty(), List.of(tags), false);
     }
 
@@ -175,7 +176,7 @@ class RecallJobsTest extends EngineScenario {
     }
 
     private static RecallSelection moved(String rule, Optional<Instant> since, Optional<Instant> before) {
-        return new RecallSelection(Optional.empty(), "", Optional.of("archive"), Optional.of(rule), since, before,
+        return new RecallSelection(NamespaceName.DEFAULT, Optional.empty(), "", Optional.of("archive"), Optional.of(rule), since, before,
                 List.of(), false);
     }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.policy.Policy;
@@ -84,9 +85,9 @@ public final class CostEstimates implements AutoCloseable {
     }
 
     /** Begins the bill of a policy's text, which may name targets that are not there yet. */
-    public Made begin(String text, BillRequest request) throws TierException {
+    public Made begin(NamespaceName namespace, String text, BillRequest request) throws TierException {
         Terms terms = terms(request);
-        return switch (policies.check(text, request.targets().keySet(), Worth.of(terms.targets(), terms.here(), terms
+        return switch (policies.check(namespace, text, request.targets().keySet(), Worth.of(terms.targets(), terms.here(), terms
                 .layout()))) {
             case CheckResult.Accepted(var policy) ->
                 begin(reads, List.of(PolicyBill.of(candidates, policies.unregistered(policy), terms)), policy.name(),

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Outline;
@@ -19,6 +20,7 @@ import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tiering.policy.BackgroundScans;
 import io.spillway.tiering.policy.BackgroundScans.Course;
 import io.spillway.tiering.policy.BackgroundScans.State;
+
 /** Scans current objects in the background on demand, and caches their histograms. */
 public final class Insights implements AutoCloseable {
 
@@ -36,9 +38,16 @@ public final class Insights implements AutoCloseable {
 
     private final Candidates candidates;
     private final Clock clock;
-    private final BackgroundScans<Optional<ContainerName>, Report> scans;
+    private final BackgroundScans<Selection, Report> scans;
     /** Bounded by the scans that {@link BackgroundScans} remembers. */
-    private final Map<Optional<ContainerName>, Scan> latest = new HashMap<>();
+    private final Map<Selection, Scan> latest = new HashMap<>();
+
+    /** One bucket, or all of a namespace. */
+    public record Selection(NamespaceName namespace, Optional<ContainerName> bucket) {
+        boolean includes(Candidates.ContainerEntry entry) {
+            return namespace.contains(entry.account()) && bucket.map(entry.name()::equals).orElse(true);
+        }
+    }
 
     private record Scan(String id, Optional<Report> previous) {}
 
@@ -50,11 +59,11 @@ public final class Insights implements AutoCloseable {
     }
 
     /** Returns the report of one bucket or all. During a scan, the previous report is the estimate. A failure is returned once, then retried. */
-    public synchronized State<Report> of(Optional<ContainerName> bucket) {
+    public synchronized State<Report> of(Selection selection) {
         latest.values().removeIf(scan -> scans.find(scan.id()).isEmpty());
-        Scan scan = latest.get(bucket);
+        Scan scan = latest.get(selection);
         if (scan == null) {
-            return begin(bucket, Optional.empty());
+            return begin(selection, Optional.empty());
         }
         State<Report> state = scans.find(scan.id()).orElseThrow().state();
         return switch (state) {
@@ -62,7 +71,7 @@ public final class Insights implements AutoCloseable {
             case State.Done<Report>(Report report) when clock.instant().isBefore(report.expires()) -> state;
             case State.Done<Report>(Report report) -> {
                 scans.forget(scan.id());
-                yield begin(bucket, Optional.of(report));
+                yield begin(selection, Optional.of(report));
             }
             case State.Failed<Report> _ -> {
                 scans.forget(scan.id());
@@ -71,18 +80,18 @@ public final class Insights implements AutoCloseable {
         };
     }
 
-    private State<Report> begin(Optional<ContainerName> bucket, Optional<Report> previous) {
-        latest.put(bucket, new Scan(scans.begin(bucket, course -> scan(bucket, course)).id(), previous));
+    private State<Report> begin(Selection selection, Optional<Report> previous) {
+        latest.put(selection, new Scan(scans.begin(selection, course -> scan(selection, course)).id(), previous));
         return new State.Looking<>(0, previous);
     }
 
-    private Report scan(Optional<ContainerName> bucket, Course<Report> course) throws ObjectStoreException {
+    private Report scan(Selection selection, Course<Report> course) throws ObjectStoreException {
         Instant start = clock.instant();
         Distribution distribution = new Distribution(start);
-        List<String> problems = pass(bucket, distribution, course);
+        List<String> problems = pass(selection, distribution, course);
         if (!distribution.isExact()) {
             distribution = distribution.secondPass();
-            problems = pass(bucket, distribution, course);
+            problems = pass(selection, distribution, course);
         }
         Instant end = clock.instant();
         long rest = Math.clamp(Duration.between(start, end).toMillis() * REST_FACTOR, SHORTEST_REST.toMillis(),
@@ -91,11 +100,11 @@ public final class Insights implements AutoCloseable {
     }
 
     /** Skips unreadable buckets, and returns the reasons. */
-    private List<String> pass(Optional<ContainerName> bucket, Distribution distribution, Course<Report> course)
+    private List<String> pass(Selection selection, Distribution distribution, Course<Report> course)
             throws ObjectStoreException {
         List<String> problems = new ArrayList<>();
         AtomicLong scanned = new AtomicLong();
-        GovernedContainers.each(candidates, entry -> bucket.map(entry.name()::equals).orElse(true), Optional.empty(),
+        GovernedContainers.each(candidates, selection::includes, Optional.empty(),
                 entry -> {
                     try {
                         for (Candidates.Outlines part : candidates.outlines(entry.ref())) {

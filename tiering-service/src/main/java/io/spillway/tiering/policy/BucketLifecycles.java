@@ -226,8 +226,8 @@ public final class BucketLifecycles {
         List<String> closed = closed(bucket, whole);
         Lifecycle lifecycle = whole.without(closed);
         return LifecyclePolicy.of(lifecycle, stored.smallObjects(), PREFIX + bucket.name(),
-                new Scope(bucket.account().value(), List.of(new Glob(bucket.name().value()))),
-                beside.map(PolicyVersion::policy), policies::targetFor, midnight)
+                new Scope(bucket.account().value(), List.of(new Glob(bucket.name().local()))),
+                beside.map(PolicyVersion::policy), name -> policies.targetFor(bucket.name().namespace(), name), midnight)
                 .map(policy -> new PolicyVersion(policy, number(stored.change() + " "
                         + lifecycle.datesUntil(midnight) + " "
                         + beside.map(version -> version.policy().name() + " " + version.number()).orElse("")
@@ -237,13 +237,13 @@ public final class BucketLifecycles {
     /** The storage classes to which the account's rules may move nothing now, though they once might. */
     private List<String> closed(ContainerEntry bucket, Lifecycle lifecycle) {
         return lifecycle.storageClasses().stream()
-                .filter(name -> !policies.isOpenTo(bucket.account().value(), policies.targetFor(name))).toList();
+                .filter(name -> !policies.isOpenTo(bucket.account().value(), policies.targetFor(bucket.name().namespace(), name))).toList();
     }
 
     /** Why some rules of a bucket move nothing, and what to do; empty if all may. */
     public Optional<String> refused(ContainerEntry bucket) throws ObjectStoreException {
         return candidates.lifecycle(bucket.ref()).flatMap(stored -> closed(bucket, stored.read()).stream()
-                .map(policies::targetFor).findFirst())
+                .map(name -> policies.targetFor(bucket.name().namespace(), name)).findFirst())
                 .map(target -> "lifecycle rules of bucket %s move nothing to target %s, which account %s may not use; allow it with: spillway target accounts %s --add %s"
                         .formatted(bucket.name(), target, bucket.account(), target, bucket.account()));
     }

@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -25,10 +26,9 @@ import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.check.CheckResult;
-import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.check.PolicyChecker.Known;
 import io.spillway.policy.check.PolicyChecker.Standing;
 import io.spillway.policy.language.TargetPrices;
+import io.spillway.policy.scope.QualifiedName;
 import io.spillway.policy.scope.Scope;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.run.PolicyVersions;
@@ -44,10 +44,9 @@ public final class PolicyRegistry implements PolicyVersions {
     private final TargetRecords targets;
     private final PriceCatalog prices;
     private final Map<String, String> storageClasses;
-    private final Set<String> storagePolicies;
     private final BucketLifecycles lifecycles;
-    private final Supplier<Optional<String>> otherSite;
-    private final PolicyChecker checker = new PolicyChecker();
+    private final Function<NamespaceName, Optional<String>> otherSite;
+    private final PolicyCompiler compiler;
     /** The newest version of each policy that was asked for: as many as there are policies. */
     private final Map<String, PolicyVersion> compiled = new ConcurrentHashMap<>();
     private final Map<String, String> frozen = new ConcurrentHashMap<>();
@@ -58,13 +57,13 @@ public final class PolicyRegistry implements PolicyVersions {
      * @param otherSite its name, if there is one
      */
     public PolicyRegistry(PolicyRecords records, TargetRecords targets, PriceCatalog prices,
-            Map<String, String> storageClasses, Set<String> storagePolicies, ContainerEntries containers,
+            Map<String, String> storageClasses, Function<NamespaceName, Set<String>> storagePolicies, ContainerEntries containers,
             Candidates candidates,
-            Supplier<Optional<String>> otherSite, Clock clock) {
+            Function<NamespaceName, Optional<String>> otherSite, Clock clock) {
         this.otherSite = otherSite;
         this.lifecycles = new BucketLifecycles(containers, candidates, this, records, clock);
         this.storageClasses = Map.copyOf(storageClasses);
-        this.storagePolicies = Set.copyOf(storagePolicies);
+        this.compiler = new PolicyCompiler(targets, storagePolicies);
         this.records = records;
         this.targets = targets;
         this.prices = prices;
@@ -81,13 +80,13 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /** Checks a text against the targets and storage policies of now. */
-    public CheckResult check(String text) {
-        return check(text, Set.of(), prices);
+    public CheckResult check(NamespaceName namespace, String text) {
+        return check(namespace, text, Set.of(), prices);
     }
 
     /** The same as if these targets were there too, with these prices. */
-    public CheckResult check(String text, Set<String> more, TargetPrices with) {
-        return checker.check(text, known(more), with);
+    public CheckResult check(NamespaceName namespace, String text, Set<String> more, TargetPrices with) {
+        return compiler.check(namespace, text, more, with);
     }
 
     /**
@@ -131,7 +130,7 @@ public final class PolicyRegistry implements PolicyVersions {
         return newest.isPresent()
                 ? newest
                 : records.find(policy, number).map(record -> new PolicyVersion(
-                        checker.reread(policy, record.text(), known(Set.of()), prices).policy(), number));
+                        compiler.reread(record, prices).policy(), number));
     }
 
     /** Why a policy whose text is in order cannot be put in force here now, and what to do. */
@@ -140,8 +139,8 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /** The name of the other site, if there is one. */
-    public Optional<String> otherSite() {
-        return otherSite.get();
+    public Optional<String> otherSite(NamespaceName namespace) {
+        return otherSite.apply(namespace);
     }
 
     /** Whether the policy of a bucket has this site get it. */
@@ -164,7 +163,7 @@ public final class PolicyRegistry implements PolicyVersions {
                 named.putIfAbsent(site.get(), "\"requires: { site: " + site.get() + " }\" in rule " + rule.name());
             }
         }
-        Optional<String> known = named.isEmpty() ? Optional.empty() : otherSite.get();
+        Optional<String> known = named.isEmpty() ? Optional.empty() : otherSite(NamespaceName.of(policy.name()));
         return named.keySet().stream().filter(site -> !known.equals(Optional.of(site))).findFirst()
                 .map(site -> "policy %s says %s, and there is no site %s; ".formatted(policy.name(), named.get(site),
                         site)
@@ -175,7 +174,7 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** Which other policy governs a container that this one would, and what to do; a bucket has one policy. */
     private Optional<String> overlap(Policy policy) {
-        if (policy.name().equals(BucketLifecycles.NAME)) {
+        if (NamespaceName.local(policy.name()).equals(BucketLifecycles.NAME)) {
             return Optional.of("policy " + BucketLifecycles.NAME
                     + " would have the name of what S3 clients set for their buckets; choose another name");
         }
@@ -198,29 +197,29 @@ public final class PolicyRegistry implements PolicyVersions {
      * The target that stands for a storage class of S3: the one that the operator named, else the first whose objects are stored
      * in the class or shown with it, else the one that is called like it, such as {@code glacier}.
      */
-    public Optional<String> targetOf(String storageClass) {
-        return Optional.ofNullable(storageClasses.get(storageClass)).filter(this::isThere)
+    public Optional<String> targetOf(NamespaceName namespace, String storageClass) {
+        return Optional.ofNullable(storageClasses.get(storageClass)).map(namespace::qualify).filter(this::isThere)
                 .or(() -> prices.places().entrySet().stream()
                         .filter(place -> place.getValue().storageClass().equalsIgnoreCase(storageClass))
-                        .map(Map.Entry::getKey).sorted().findFirst())
+                        .map(Map.Entry::getKey).filter(namespace::contains).sorted().findFirst())
                 .or(() -> targets.list().stream()
                         .filter(target -> OpenTargets.shownClass(target).equalsIgnoreCase(storageClass))
-                        .map(TargetRecord::name).findFirst())
-                .or(() -> Optional.of(nameFor(storageClass)).filter(this::isThere))
-                .or(() -> pairShownAs(storageClass));
+                        .map(TargetRecord::name).filter(namespace::contains).findFirst())
+                .or(() -> Optional.of(namespace.qualify(nameFor(storageClass))).filter(this::isThere))
+                .or(() -> pairShownAs(namespace, storageClass));
     }
 
     /** Objects with copies in two targets show the class {@code far+near}. */
-    private Optional<String> pairShownAs(String storageClass) {
-        List<String> names = List.of(storageClass.toLowerCase(Locale.ROOT).split("[+]", -1));
+    private Optional<String> pairShownAs(NamespaceName namespace, String storageClass) {
+        List<String> names = TargetRecords.members(QualifiedName.of(namespace.prefix(), storageClass.toLowerCase(Locale.ROOT)));
         return Optional.of(String.join("+", names)).filter(_ -> names.size() == 2
                 && names.getFirst().compareTo(names.getLast()) < 0
-                && names.stream().allMatch(name -> targets.find(name).isPresent()));
+                && names.stream().allMatch(name -> namespace.contains(name) && targets.find(name).isPresent()));
     }
 
     /** The same, or else the name that such a target is to have. */
-    public String targetFor(String storageClass) {
-        return targetOf(storageClass).orElseGet(() -> nameFor(storageClass));
+    public String targetFor(NamespaceName namespace, String storageClass) {
+        return targetOf(namespace, storageClass).orElseGet(() -> namespace.qualify(nameFor(storageClass)));
     }
 
     /** Whether lifecycle rules of an account may move objects to a target. One that is not there is open to all. */
@@ -369,7 +368,7 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** A registered text has passed a check; one that this release refuses still holds what it governs. */
     private PolicyVersion compile(PolicyRecord record) {
-        Standing standing = checker.reread(record.policy(), record.text(), known(Set.of()), prices);
+        Standing standing = compiler.reread(record, prices);
         if (standing instanceof Standing.Frozen(_, var problems)) {
             frozen.put(record.policy(), "version " + record.number() + " is frozen, since this release refuses line "
                     + problems.getFirst().line() + ": " + problems.getFirst().message()
@@ -384,9 +383,5 @@ public final class PolicyRegistry implements PolicyVersions {
         return Map.copyOf(frozen);
     }
 
-    /** What rules may name: the targets of now and more, and the storage policies. */
-    private Known known(Set<String> more) {
-        return new Known(Stream.concat(targets.list().stream().map(TargetRecord::name), more.stream())
-                .collect(Collectors.toSet()), storagePolicies);
-    }
+    
 }

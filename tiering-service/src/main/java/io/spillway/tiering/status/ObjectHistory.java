@@ -8,6 +8,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
@@ -48,6 +49,7 @@ import io.spillway.policy.price.Money;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.plan.PolicyPlan;
+import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.ObjectFacts;
 import io.spillway.tier.run.Spending.Waits;
 import io.spillway.tiering.policy.BucketLifecycles;
@@ -134,9 +136,12 @@ public final class ObjectHistory {
     /** Some objects by key, and the one to go on behind; empty when there are no more. */
     public record Listing(List<Listed> objects, Optional<ObjectKey> next) {}
 
-    /** The next buckets of all accounts behind {@code after}, by name. */
-    public List<ContainerEntry> buckets(Optional<ContainerName> after, int limit) throws ObjectStoreException {
-        return candidates.containers(after, limit);
+    /** The next buckets of a namespace behind {@code after}, by name. */
+    public List<ContainerEntry> buckets(NamespaceName namespace, Optional<ContainerName> after, int limit) throws ObjectStoreException {
+        List<ContainerEntry> page = new ArrayList<>();
+        GovernedContainers.each(candidates, bucket -> namespace.contains(bucket.account()), after,
+                bucket -> page.add(bucket) && page.size() < limit);
+        return page;
     }
 
     /** The next objects behind {@code after} whose keys begin with the prefix. */
@@ -257,7 +262,7 @@ public final class ObjectHistory {
      */
     private Optional<String> keeper(ContainerRef ref, ObjectKey key, List<Expired> expired, Optional<VersionId> behind)
             throws ObjectStoreException {
-        Optional<String> site = expired.isEmpty() ? Optional.empty() : policies.otherSite();
+        Optional<String> site = expired.isEmpty() ? Optional.empty() : candidates.container(ref).flatMap(bucket -> policies.otherSite(bucket.name().namespace()));
         Optional<VersionId> last = site.isEmpty()
                 ? Optional.empty()
                 : expired.getLast().marked() ? behind : Optional.of(expired.getLast().version());

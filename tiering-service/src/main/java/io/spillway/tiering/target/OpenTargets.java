@@ -1,5 +1,6 @@
 package io.spillway.tiering.target;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader;
@@ -53,7 +53,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
     private final AccountKeys keys;
     private final TargetBudget budget;
     private final InstantSource clock;
-    private final Supplier<Optional<UUID>> otherSite;
+    private final Function<NamespaceName, Optional<UUID>> otherSite;
     /** As many as there are targets. */
     private final Map<String, Opened> open = new HashMap<>();
     /** As many as rules and pointers name. */
@@ -82,7 +82,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     /** @param otherSite the cluster of the other site of a pair, if there is one */
     public OpenTargets(TargetRecords records, TargetProviders providers, ClusterId cluster, AccountKeys keys,
-            TargetBudget budget, InstantSource clock, Supplier<Optional<UUID>> otherSite) {
+            TargetBudget budget, InstantSource clock, Function<NamespaceName, Optional<UUID>> otherSite) {
         this.otherSite = otherSite;
         this.budget = budget;
         this.records = records;
@@ -177,7 +177,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
         } catch (CloudException.Refused e) {
             Optional<Owner> other = ownership.owner();
             other.ifPresent(owner -> owners.put(record.name(), owner));
-            if (other.filter(owner -> otherSite.get().filter(owner.cluster()::equals).isPresent()).isPresent()) {
+            if (other.filter(owner -> otherSite.apply(NamespaceName.of(record.name())).filter(owner.cluster()::equals).isPresent()).isPresent()) {
                 leaveToOtherSite(record);
                 // No alarm: this one call comes too late, and the next ones only read.
                 throw new CloudException.Unavailable("target " + record.name()
@@ -220,7 +220,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
             return "not asked yet";
         }
         if (!seen.cluster().equals(cluster.value())) {
-            return otherSite.get().filter(seen.cluster()::equals).isPresent()
+            return otherSite.apply(NamespaceName.of(target.name())).filter(seen.cluster()::equals).isPresent()
                     ? "the other site"
                     : "cluster " + seen.cluster();
         }
@@ -306,7 +306,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
     public static String shownClass(TargetRecord record) {
         String shown = record.settings().get(TargetOptions.CLASS);
         // That class is how clients, and the S3 server, know objects whose bytes are here.
-        return shown == null || shown.equals(ObjectStat.STANDARD) ? record.name() : shown;
+        return shown == null || shown.equals(ObjectStat.STANDARD) ? NamespaceName.local(record.name()) : shown;
     }
 
     private Optional<Opened> opened(String name) {

@@ -1,5 +1,6 @@
 package io.spillway.tiering.target;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -142,7 +143,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
 
     public static boolean isOpenTo(String account, Map<String, String> settings) {
         Set<String> accounts = accounts(settings);
-        return accounts.contains(ALL_ACCOUNTS) || accounts.contains(account);
+        return accounts.contains(ALL_ACCOUNTS) || accounts.contains(NamespaceName.local(account));
     }
 
     /** The same as it is kept. */

@@ -26,11 +26,11 @@ import io.spillway.admin.FolderAnswer;
 import io.spillway.admin.S3Answer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.BucketController;
+import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
@@ -189,7 +189,7 @@ public class FolderController {
     /** A tenant reads the index only if the gateway allows it the same listing. */
     private BucketIndex authorisedIndex(HttpRequest<?> caller, String bucket, ListRequest request, boolean versions)
             throws ObjectStoreException {
-        BucketIndex index = history.index(new ContainerName(bucket));
+        BucketIndex index = history.index(RequestNamespace.bucket(bucket));
         String query = (versions ? "versions" : "list-type=2") + "&encoding-type=url&max-keys=1&prefix="
                 + AdminClient.encode(request.prefix()) + (request.delimiter().isEmpty() ? "" : "&delimiter=%2F");
         TenantFilter.tenant(caller)

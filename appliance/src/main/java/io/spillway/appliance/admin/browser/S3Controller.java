@@ -23,6 +23,7 @@ import io.spillway.admin.ErrorAnswer;
 import io.spillway.admin.S3Answer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
@@ -75,8 +76,7 @@ public class S3Controller {
     S3Answer.S3Endpoint endpoint(HttpRequest<?> caller, @Nullable @QueryValue String host) {
         return new S3Answer.S3Endpoint(facts.s3At(host).toString(),
                 TenantFilter.tenant(caller).map(key -> key.rights().prefix()).orElse(""),
-                facts.configuration().store().storagePolicies().policies().keySet().stream().map(Object::toString)
-                        .sorted().toList(),
+                facts.configuration().store().storagePolicies().namesIn(RequestNamespace.settings()).stream().toList(),
                 TenantFilter.tenant(caller).map(key -> key.account().value()).orElse(""));
     }
 
@@ -89,7 +89,7 @@ public class S3Controller {
         if (!method.equals("GET") && !(method.equals("PUT") && valid.compareTo(MAX_UPLOAD_URL) <= 0)) {
             throw new IllegalArgumentException("only GET, and PUT for up to 15 minutes, can be presigned here");
         }
-        var bucket = new ContainerName(requireNonNullElse(wanted.bucket(), ""));
+        var bucket = RequestNamespace.bucket(requireNonNullElse(wanted.bucket(), ""));
         String name = new ObjectKey(requireNonNullElse(wanted.key(), "")).value();
         AccessKey key = signer(caller, method, "", bucket, name);
         URI url = relay.presign(wanted.host(), key,
@@ -108,7 +108,7 @@ public class S3Controller {
         if (name.isEmpty() && tenant.isPresent()) {
             return relay.send(caller, tenant.get(), new Request("GET", "", "", Map.of()), "");
         }
-        return relay.send(caller, signer(caller, "GET", "", new ContainerName(name), ""),
+        return relay.send(caller, signer(caller, "GET", "", RequestNamespace.bucket(name), ""),
                 new Request("GET", name, subresource, Map.of()), "");
     }
 
@@ -122,7 +122,7 @@ public class S3Controller {
             throw new IllegalArgumentException(
                     "the method must be PUT, POST or DELETE, with no headers but " + new TreeSet<>(HEADERS));
         }
-        var bucket = new ContainerName(requireNonNullElse(wanted.bucket(), ""));
+        var bucket = RequestNamespace.bucket(requireNonNullElse(wanted.bucket(), ""));
         String key = requireNonNullElse(wanted.key(), "");
         return relay.send(caller, signer(caller, method, requireNonNullElse(wanted.account(), ""), bucket, key),
                 new Request(method, bucket + "/" + key, requireNonNullElse(wanted.query(), ""), headers),
@@ -135,7 +135,7 @@ public class S3Controller {
         if (tenant.isPresent()) {
             return tenant.get();
         }
-        AccountName owner = account.isEmpty() ? history.index(bucket).bucket().account() : new AccountName(account);
+        AccountName owner = account.isEmpty() ? history.index(bucket).bucket().account() : RequestNamespace.account(account);
         return relay.keyOf(owner, method.equals("GET") ? Action.READ_OBJECT : Action.WRITE_OBJECT,
                 key.isEmpty()
                         ? new Resource.ContainerResource(owner, bucket)

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 
 import io.micronaut.context.annotation.Bean;
@@ -25,12 +27,14 @@ import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.S3Answer;
 import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.admin.OwnApi;
+import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
+import io.spillway.cluster.api.name.Namespace;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
 import io.spillway.gateway.s3.access.RelayedClient;
 import io.spillway.gateway.s3.auth.PresignedAddress;
@@ -79,8 +83,16 @@ final class S3Relay implements AutoCloseable {
     }
 
     URI presign(@Nullable String host, AccessKey key, Request request, Duration valid) {
-        return new PresignedAddress(facts.s3At(host), facts.configuration().s3().region()).sign(key, request,
+        return new PresignedAddress(facts.s3At(host), RequestNamespace.settings().map(Namespace::region).orElse(facts.configuration().s3().region())).sign(key, local(request),
                 clock.instant(), valid);
+    }
+
+    /** The S3 port knows buckets without the prefix of their namespace. */
+    private static Request local(Request request) {
+        String prefix = "^" + RequestNamespace.current().prefix();
+        Map<String, String> headers = new HashMap<>(request.headers());
+        headers.computeIfPresent("x-amz-copy-source", (_, source) -> source.replaceFirst(prefix, ""));
+        return new Request(request.method(), request.resource().replaceFirst(prefix, ""), request.query(), headers);
     }
 
     /** Sends a request once. An S3 error becomes an error of the admin API with the same status. */
@@ -110,7 +122,7 @@ final class S3Relay implements AutoCloseable {
         var outgoing = java.net.http.HttpRequest.newBuilder(presign("127.0.0.1", key, request, TIMEOUT))
                 .timeout(TIMEOUT)
                 .method(request.method(), BodyPublishers.ofString(body)).header(RelayedClient.HEADER, client.header());
-        request.headers().forEach(outgoing::header);
+        local(request).headers().forEach(outgoing::header);
         if (!body.isEmpty()) {
             outgoing.header("Content-MD5", md5(body));
         }

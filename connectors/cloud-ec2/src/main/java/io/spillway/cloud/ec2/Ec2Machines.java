@@ -151,8 +151,10 @@ final class Ec2Machines implements RentedMachines {
                 package='%s'
                 sha256='%s'
                 invitation='%s'
+                namespace='%s'
+                namespace_region='%s'
                 port='%d'
-                %s""".formatted(address, contents.sha256(), contents.invitation(), contents.port(),
+                %s""".formatted(address, contents.sha256(), contents.invitation(), contents.namespace(), contents.region(), contents.port(),
                 Ec2Prices.resource("first-boot.sh"));
         Instance started = eventually("starting a " + size.type(), () -> ec2.runInstances(request -> request.minCount(1)
                 .maxCount(1).imageId(image.imageId()).instanceType(size.type()).securityGroupIds(group.groupId())

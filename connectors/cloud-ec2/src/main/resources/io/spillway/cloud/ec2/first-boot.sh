@@ -30,10 +30,17 @@ install -m 644 "$home/spillway.service" /etc/systemd/system/
 systemctl daemon-reload
 systemctl enable --now spillway.service
 
+invite() {
+    if [ "$namespace" != default ]; then
+        spillway namespace create "$namespace" --region "$namespace_region" || return
+    fi
+    SPILLWAY_NAMESPACE=$namespace spillway site invite --invitation "$invitation"
+}
+
 say "waiting for the first site"
 # The service needs some seconds until it answers.
 for attempt in $(seq 60); do
-    if refusal=$(spillway site invite --invitation "$invitation" 2>&1 >/dev/null); then
+    if refusal=$(invite 2>&1 >/dev/null); then
         say "ready"
         exit 0
     fi

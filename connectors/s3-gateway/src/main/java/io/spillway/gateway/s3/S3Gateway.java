@@ -14,6 +14,7 @@ import io.spillway.gateway.s3.http.Frontend;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.request.Endpoints;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.s3.tls.CertificateFiles;
 import org.slf4j.Logger;
@@ -51,7 +52,7 @@ public final class S3Gateway implements AutoCloseable {
             StorageClasses classes, SiteDoor site, IamApi iam, RequestObserver observer,
             Clock clock)
             throws IOException, CertificateException {
-        RequestVerifier verifier = new RequestVerifier(keys, clock, configuration.region(), configuration.domain(),
+        RequestVerifier verifier = new RequestVerifier(keys, clock, new Endpoints(store.namespaces(), configuration.region(), configuration.domain()),
                 configuration.presignedV2());
         Optional<CertificateFiles> certificates = configuration.tls().isPresent()
                 ? Optional.of(CertificateFiles.open(configuration.tls().get().certificate(),

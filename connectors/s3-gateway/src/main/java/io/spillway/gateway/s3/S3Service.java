@@ -9,6 +9,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
@@ -116,7 +117,7 @@ final class S3Service implements GatewayServer.Operations {
         this.store = store;
         this.access = new AccessSettings(store, iam, configuration.ownership());
         this.acls = new Acls(store);
-        this.buckets = new Buckets(store, access, configuration.region());
+        this.buckets = new Buckets(store, access, verifier.endpoints());
         this.lists = new ListObjects(store);
         this.reads = new ReadObject(store);
         this.descriptions = new DescribeObject(store);
@@ -178,7 +179,7 @@ final class S3Service implements GatewayServer.Operations {
             return Map.of();
         }
         try {
-            Optional<ContainerName> bucket = path(head).inBucket();
+            Optional<ContainerName> bucket = path(head).in(verifier.claimedNamespace(head)).inBucket();
             return bucket.isPresent() ? cors.responseHeaders(bucket.get(), head) : Map.of();
         } catch (S3Exception | ObjectStoreException _) {
             // The request itself meets the same error, after its signature is checked.
@@ -188,14 +189,17 @@ final class S3Service implements GatewayServer.Operations {
 
     private ResourcePath path(RequestHead head) throws S3Exception {
         Optional<ResourcePath> website = WebsiteEndpoint.path(head);
-        return website.isPresent() ? website.get() : ResourcePath.of(head, configuration.domain());
+        return website.isPresent() ? website.get() : ResourcePath.of(head, verifier.endpoints().domainOf(head));
     }
 
     @Override
     public S3Call route(VerifiedRequest request, BodyReader body, HeapBudget.Share heap, String requestId,
             InetAddress client) throws S3Exception {
         RequestHead head = request.head();
-        ResourcePath path = body instanceof PostForm form ? form.path() : path(head);
+        NamespaceName namespace = head.method().equals(S3Operation.PREFLIGHT.method())
+                ? verifier.claimedNamespace(head)
+                : verifier.endpoints().namespaceOf(request.principal(), head);
+        ResourcePath path = (body instanceof PostForm form ? form.path() : path(head)).in(namespace);
         boolean website = !head.method().equals(S3Operation.PREFLIGHT.method())
                 && WebsiteEndpoint.path(head).isPresent();
         S3Operation operation = body instanceof PostForm
@@ -213,7 +217,7 @@ final class S3Service implements GatewayServer.Operations {
                 clock.instant().plus(patience(operation.actsAs())),
                 S3Access.of(operation.actsAs(), effective, new S3Access.Arrival(source,
                         relayed.map(RelayedClient::secure).orElse(configuration.tls().isPresent()),
-                        configuration.region(), clock.instant())));
+                        verifier.endpoints().regionOf(namespace), clock.instant())));
         return new S3Call(operation, request, context, path, body, heap, new S3Call.BucketLookup(store));
     }
 

@@ -16,6 +16,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.InMemoryObjectStore;
@@ -89,7 +90,7 @@ public final class GatewayFixture implements AutoCloseable {
     /** Targets that take nothing; the appliance's tests have real ones. */
     static final StorageClasses CLASSES = new StorageClasses() {
         @Override
-        public boolean takesObjects(String storageClass) {
+        public boolean takesObjects(NamespaceName namespace, String storageClass) {
             return true;
         }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.http.SiteDoor;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +51,7 @@ class SiteDoorTest {
             }
 
             @Override
-            public Optional<Instant> asOf() {
+            public Optional<Instant> asOf(NamespaceName namespace) {
                 return Optional.empty();
             }
         }, observed::add, Clock.systemUTC());

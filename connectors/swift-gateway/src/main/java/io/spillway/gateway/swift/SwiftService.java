@@ -14,6 +14,7 @@ import java.util.Set;
 import io.spillway.cluster.api.access.AccessRequest;
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
@@ -42,6 +43,7 @@ import io.spillway.gateway.swift.request.Metadata;
 import io.spillway.gateway.swift.request.SwiftCall;
 import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.gateway.swift.request.SwiftPath;
+
 /** Authenticates and routes Swift requests. */
 public final class SwiftService implements Frontend {
     private static final Set<String> LOGIN = Set.of("/auth/v1.0", "/auth/v1.0/", "/auth/v1", "/auth/1.0", "/auth",
@@ -135,12 +137,16 @@ public final class SwiftService implements Frontend {
         RequestHead effective = temporary
                 ? new RequestHead(head.method(), head.path(), Query.parse(""), head.headers())
                 : head;
+        NamespaceName namespace = path.account().namespace();
+        if (!caller.isAnonymous() && !namespace.contains(caller.account())) {
+            throw new SwiftException(403, "Access Denied");
+        }
         Route route = select(effective, path);
         Instant now = clock.instant();
         RequestContext context = new RequestContext(caller, requestId, Optional.of(client.getHostAddress()),
                 now.plus(path.object().isEmpty() ? TIMEOUT : settings.transferTimeout()),
                 new AccessRequest(List.of(), Optional.empty(), keys -> {
-                    new S3Access.Arrival(client, settings.secure(), settings.region(), now).addKeys(head.headers(),
+                    new S3Access.Arrival(client, settings.secure(), names.store().namespaces().region(namespace, settings.region()), now).addKeys(head.headers(),
                             keys);
                     if (!caller.isAnonymous()) {
                         keys.add("s3:authType", temporary ? "REST-QUERY-STRING" : "REST-HEADER");

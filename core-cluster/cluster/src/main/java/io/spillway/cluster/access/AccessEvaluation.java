@@ -101,7 +101,7 @@ public final class AccessEvaluation {
             return decision;
         }
         keys.replace(Map.of("s3:prefix", List.of(missing.key().value())));
-        return decide("s3:ListBucket", missing.container().value());
+        return decide("s3:ListBucket", missing.container().local());
     }
 
     public Decision decide(String permission) {
@@ -110,13 +110,16 @@ public final class AccessEvaluation {
                         List.of(object.flatMap(ObjectStat::publicId).orElse(version).toString()))));
         return decide(permission, switch (resource) {
             case Resource.AccountResource _ -> "*";
-            case Resource.ContainerResource whole -> whole.container().value();
-            case Resource.PrefixResource listed -> listed.container().value();
-            case Resource.ObjectResource one -> one.container() + "/" + one.key().value();
+            case Resource.ContainerResource whole -> whole.container().local();
+            case Resource.PrefixResource listed -> listed.container().local();
+            case Resource.ObjectResource one -> one.container().local() + "/" + one.key().value();
         });
     }
 
     private Decision decide(String permission, String path) {
+        if (!caller.isAnonymous() && !caller.account().namespace().contains(resource.owner())) {
+            return new Decision(Effect.EXPLICIT_DENY, "the caller belongs to another namespace");
+        }
         AccessQuery query = new AccessQuery(caller.isAnonymous() ? "" : caller.account().value(), arns, permission,
                 "arn:aws:s3:::" + path, keys::get);
         if (POLICY_REPAIR.contains(permission) && caller.identity() instanceof Identity.Account

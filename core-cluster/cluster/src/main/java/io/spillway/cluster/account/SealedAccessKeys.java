@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -15,6 +16,7 @@ import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.NamespaceCommand;
@@ -43,7 +45,7 @@ public final class SealedAccessKeys implements AccessKeyRegister {
     /** At most {@link #MOST}. */
     private final Remembered<OpenKey> keys;
     /** The site whose keys these are, if it is not this one. */
-    private volatile Supplier<Optional<String>> owner = Optional::empty;
+    private volatile Function<NamespaceName, Optional<String>> owner = _ -> Optional.empty();
 
     private record OpenKey(AccessKey key, KeyEntry entry, Optional<Instant> end) {
         OpenKey(AccessKey key, KeyEntry entry) {
@@ -144,13 +146,13 @@ public final class SealedAccessKeys implements AccessKeyRegister {
 
     @Override
     public synchronized void add(AccessKey key, Optional<Instant> expires) {
-        requireOwn();
+        requireOwn(key.account());
         add(key, expires, Optional.empty(), Optional.empty());
     }
 
     @Override
     public synchronized void replace(String id, AccessKey successor, Instant end) {
-        requireOwn();
+        requireOwn(successor.account());
         OpenKey old = unexpired(id);
         // One that is stopped sooner stays so: a successor gives it no longer life.
         Optional<Instant> sooner = old.entry.stopped().filter(end::isAfter).or(() -> Optional.of(end));
@@ -171,7 +173,7 @@ public final class SealedAccessKeys implements AccessKeyRegister {
 
     @Override
     public synchronized void endAt(String id, Optional<Instant> end) {
-        requireOwn();
+        requireOwn(known(id).key.account());
         OpenKey old = end.isPresent() ? known(id) : unexpired(id);
         propose(id, new EndAccessKey(id, end));
         keys.now().put(id, old.stopped(end));
@@ -179,7 +181,7 @@ public final class SealedAccessKeys implements AccessKeyRegister {
 
     @Override
     public synchronized void remove(String id) {
-        requireOwn();
+        requireOwn(known(id).key.account());
         removeHere(id);
     }
 
@@ -191,7 +193,7 @@ public final class SealedAccessKeys implements AccessKeyRegister {
 
     @Override
     public synchronized int removeAccount(AccountName account) {
-        requireOwn();
+        requireOwn(account);
         List<String> its = keys.now().values().stream().map(OpenKey::key).filter(key -> key.account().equals(account))
                 .map(AccessKey::id).toList();
         if (its.contains(first)) {
@@ -204,12 +206,12 @@ public final class SealedAccessKeys implements AccessKeyRegister {
     }
 
     /** Has keys changed at another site alone, while there is one that takes the writes; they come from there. */
-    public void belongTo(Supplier<Optional<String>> site) {
+    public void belongTo(Function<NamespaceName, Optional<String>> site) {
         owner = site;
     }
 
-    private void requireOwn() {
-        owner.get().ifPresent(site -> {
+    private void requireOwn(AccountName account) {
+        owner.apply(account.namespace()).ifPresent(site -> {
             throw new IllegalArgumentException("access keys are those of site " + site + "; change them there");
         });
     }
@@ -247,8 +249,9 @@ public final class SealedAccessKeys implements AccessKeyRegister {
     }
 
     /** A key that somebody has made, if there is any besides the first one. */
-    public synchronized Optional<String> made() {
-        return keys.now().keySet().stream().filter(id -> !id.equals(first)).min(Comparator.naturalOrder());
+    public synchronized Optional<String> made(NamespaceName namespace) {
+        return list().stream().filter(key -> namespace.contains(key.account())).map(KeyEntry::id)
+                .filter(id -> !id.equals(first)).min(Comparator.naturalOrder());
     }
 
     /** All keys of these accounts, with their secrets. */

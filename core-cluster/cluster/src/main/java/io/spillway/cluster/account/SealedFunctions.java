@@ -78,17 +78,17 @@ public final class SealedFunctions implements FunctionRows {
     }
 
     @Override
-    public void awaitWritable() throws ObjectStoreException {
-        awaitWritable("Managing functions");
+    public void awaitWritable(AccountName account) throws ObjectStoreException {
+        awaitWritable(account, "Managing functions");
     }
 
     /** @param feature what an error calls the change */
-    public void awaitWritable(String feature) throws ObjectStoreException {
+    public void awaitWritable(AccountName account, String feature) throws ObjectStoreException {
         directory.awaitCurrentSettings();
         if (!directory.levels().current().isAtLeast(FormatLevel.V24)) {
             throw new ObjectStoreException.UpgradeUnfinished(feature, FormatLevel.V24.number());
         }
-        Optional<SealedSite> primary = directory.site().filter(site -> site.role() != SealedSite.Role.WRITES);
+        Optional<SealedSite> primary = directory.site(account.namespace()).filter(site -> site.role() != SealedSite.Role.WRITES);
         if (primary.isPresent()) {
             throw ObjectStoreException.ReadOnly.follows("site " + primary.get().name());
         }

@@ -103,8 +103,8 @@ public final class SealedIdentities {
     }
 
     /** The other site, if it is the primary and so the place for changes. */
-    public Optional<String> primaryElsewhere() {
-        return directory.site().filter(site -> site.role() != SealedSite.Role.WRITES).map(SealedSite::name);
+    public Optional<String> primaryElsewhere(AccountName account) {
+        return directory.site(account.namespace()).filter(site -> site.role() != SealedSite.Role.WRITES).map(SealedSite::name);
     }
 
     /**

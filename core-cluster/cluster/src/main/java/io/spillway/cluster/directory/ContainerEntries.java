@@ -9,6 +9,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.name.Namespaces;
 
 /** Containers by name. Creation and removal take several commits; one that a crash cut short is driven on at start. */
 public interface ContainerEntries {
@@ -100,5 +101,9 @@ public interface ContainerEntries {
                 return this == CREATING || this == CREATING_LOCKING || this == CREATING_FOLLOWING;
             }
         }
+    }
+
+    default Namespaces namespaces() {
+        return Namespaces.NONE;
     }
 }

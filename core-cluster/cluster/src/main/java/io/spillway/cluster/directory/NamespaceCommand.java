@@ -12,9 +12,11 @@ import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.registry.FunctionRows;
+import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -146,6 +148,30 @@ public sealed interface NamespaceCommand extends Command {
 
     /** Forgets the other site. */
     record RemoveSite() implements NamespaceCommand {}
+
+    /** Creates, removes or pairs a namespace other than the default one. */
+    sealed interface OfNamespace extends NamespaceCommand {
+        @Override
+        default FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
+    /** Creates a namespace, or replaces its settings. */
+    record PutNamespace(Namespace namespace) implements OfNamespace {}
+
+    /** Refused unless the namespace is empty and unpaired. */
+    record RemoveNamespace(NamespaceName namespace) implements OfNamespace {}
+
+    /** {@link PutSite} for a namespace, or {@link RemoveSite} if the site is empty. */
+    record PairNamespace(NamespaceName namespace, Optional<SealedSite> site) implements OfNamespace {}
+
+    /** The command that stores or removes the pairing of any namespace. */
+    static NamespaceCommand pairing(NamespaceName namespace, Optional<SealedSite> site) {
+        return namespace.isDefault()
+                ? site.<NamespaceCommand>map(PutSite::new).orElseGet(RemoveSite::new)
+                : new PairNamespace(namespace, site);
+    }
 
     /** Lists a container that another site has, under its reference. Answers {@link Outcome.Created}. */
     record AdoptContainer(ContainerEntry container) implements NamespaceCommand {}

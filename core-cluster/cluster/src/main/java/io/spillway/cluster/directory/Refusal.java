@@ -24,6 +24,7 @@ public sealed interface Refusal {
                     + " are possible";
             case Busy(String reason) -> reason + "; try again";
             case NoRoom(String reason) -> reason;
+            case NamespaceConflict(String reason) -> reason;
             case LevelTooLow(int level) ->
                 "it needs format level " + level + "; upgrade all nodes, then run: spillway upgrade finish";
             case Locked(String reason) -> reason;
@@ -94,6 +95,9 @@ public sealed interface Refusal {
     record NoSuchAccessKey() implements Refusal {}
 
     record NoSuchAccount() implements Refusal {}
+
+    /** A namespace is missing, in use, or in the way of another. */
+    record NamespaceConflict(String reason) implements Refusal {}
 
     /** The account has so many containers, or 0 if what they held is still being counted. */
     record AccountNotEmpty(long containers) implements Refusal {}

@@ -1,15 +1,20 @@
 package io.spillway.cluster.placement;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.name.Namespace;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +52,28 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
     /** One copy, and two as soon as there are enough nodes. */
     public static StoragePolicies single() {
         return new StoragePolicies(builtIn(), SINGLE, DOUBLE);
+    }
+
+    /** The policies that a namespace may use, with its default. */
+    public StoragePolicies of(Namespace namespace) throws ObjectStoreException.UnknownStoragePolicy {
+        if (namespace.storagePolicy().isEmpty()) {
+            return this;
+        }
+        Map<StoragePolicyName, StoragePolicy> allowed = new HashMap<>(policies);
+        allowed.values().removeIf(policy -> !namespace.allows(policy.slots()));
+        StoragePolicyName own = namespace.storagePolicy().get();
+        if (!allowed.containsKey(own)) {
+            throw new ObjectStoreException.UnknownStoragePolicy("the default storage policy " + own
+                    + " is missing on this node, or uses other slots than its namespace; correct the configuration");
+        }
+        return new StoragePolicies(allowed, own);
+    }
+
+    /** The names that a namespace may use; the default namespace has no settings, and may use all. */
+    public Set<String> namesIn(Optional<Namespace> namespace) {
+        return policies.entrySet().stream()
+                .filter(policy -> namespace.map(own -> own.allows(policy.getValue().slots())).orElse(true))
+                .map(policy -> policy.getKey().value()).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The policy of objects for which nobody names one. */

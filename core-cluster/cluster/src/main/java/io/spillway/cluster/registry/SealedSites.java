@@ -3,7 +3,6 @@ package io.spillway.cluster.registry;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -14,9 +13,8 @@ import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.directory.NamespaceCommand;
-import io.spillway.cluster.directory.NamespaceCommand.PutSite;
-import io.spillway.cluster.directory.NamespaceCommand.RemoveSite;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Remembered;
 import io.spillway.cluster.directory.SealedSite;
@@ -34,18 +32,38 @@ public final class SealedSites {
 
     private final DirectoryEngine directory;
     private final MasterKey master;
-    /** One at most. */
+    /** By namespace. The instances for all namespaces share it, and the lock. */
     private final Remembered<Site> known;
+    private final Object lock;
+    private final NamespaceName namespace;
 
-    private SealedSites(DirectoryEngine directory, MasterKey master) {
+    private SealedSites(DirectoryEngine directory, MasterKey master, Remembered<Site> known, Object lock,
+            NamespaceName namespace) {
         this.directory = directory;
         this.master = master;
-        this.known = new Remembered<>(directory, () -> directory.site()
-                .map(stored -> Map.of(PURPOSE, open(stored, master))).orElse(Map.of()));
+        this.known = known;
+        this.lock = lock;
+        this.namespace = namespace;
     }
 
+    /** Opens the pairing of the default namespace. */
     public static SealedSites open(DirectoryEngine directory, MasterKey master) {
-        return new SealedSites(directory, master);
+        Remembered<Site> known = new Remembered<>(directory, () -> directory.sites().entrySet().stream()
+                .collect(Collectors.toMap(site -> site.getKey().value(), site -> open(site.getValue(), master))));
+        return new SealedSites(directory, master, known, new Object(), NamespaceName.DEFAULT);
+    }
+
+    public SealedSites in(NamespaceName other) {
+        return new SealedSites(directory, master, known, lock, other);
+    }
+
+    public NamespaceName namespace() {
+        return namespace;
+    }
+
+    /** The namespaces that have another site. */
+    public List<NamespaceName> paired() {
+        return known.now().keySet().stream().map(NamespaceName::new).toList();
     }
 
     private static Site open(SealedSite stored, MasterKey master) {
@@ -78,7 +96,7 @@ public final class SealedSites {
         /** Whether no change in a bucket may pass an earlier one on its way to the other site. */
         public boolean isStrict(ContainerName bucket) {
             return strict.stream().anyMatch(pattern -> Pattern.matches(
-                    Pattern.quote(pattern).replace("*", "\\E.*\\Q"), bucket.value()));
+                    Pattern.quote(pattern).replace("*", "\\E.*\\Q"), bucket.local()));
         }
 
         public Site inOrder(List<String> patterns) {
@@ -104,12 +122,14 @@ public final class SealedSites {
 
     /** Empty if this site is alone. */
     public Optional<Site> find() {
-        return Optional.ofNullable(known.now().get(PURPOSE));
+        return Optional.ofNullable(known.now().get(namespace.value()));
     }
 
     /** @throws IllegalStateException if another node leads */
-    public synchronized void put(Site other) {
-        put(leading(), other);
+    public void put(Site other) {
+        synchronized (lock) {
+            put(leading(), other);
+        }
     }
 
     private void put(long term, Site other) {
@@ -118,9 +138,9 @@ public final class SealedSites {
                 : Optional.of(other.endpoints.stream().map(URI::toString)
                         .collect(Collectors.joining(BETWEEN_ENDPOINTS)));
         propose(term, "stored",
-                new PutSite(new SealedSite(other.name, other.id, endpoint, master.seal(other.secret, PURPOSE),
-                        other.role, other.epoch, other.buckets, other.complete, other.strict)));
-        known.now().put(PURPOSE, other);
+                NamespaceCommand.pairing(namespace, Optional.of(new SealedSite(other.name, other.id, endpoint, master.seal(other.secret, PURPOSE),
+                        other.role, other.epoch, other.buckets, other.complete, other.strict))));
+        known.now().put(namespace.value(), other);
     }
 
     /**
@@ -128,19 +148,24 @@ public final class SealedSites {
      *
      * @throws IllegalStateException if another node leads, which may have changed it too
      */
-    public synchronized void change(UnaryOperator<Site> change) {
-        long term = leading();
-        find().map(change).ifPresent(site -> put(term, site));
+    public void change(UnaryOperator<Site> change) {
+        synchronized (lock) {
+            long term = leading();
+            find().map(change).ifPresent(site -> put(term, site));
+        }
     }
 
-    public synchronized void remove() {
-        propose(leading(), "removed", new RemoveSite());
-        known.now().remove(PURPOSE);
+    public void remove() {
+        synchronized (lock) {
+            propose(leading(), "removed", NamespaceCommand.pairing(namespace, Optional.empty()));
+            known.now().remove(namespace.value());
+        }
     }
 
     /** Seals the secret anew, after the master key was renewed. */
     public void sealAgain() {
-        change(same -> same);
+        long _ = leading();
+        paired().forEach(each -> in(each).change(same -> same));
     }
 
     /** The term before anything is read: what was read is what it was when the change is made. */

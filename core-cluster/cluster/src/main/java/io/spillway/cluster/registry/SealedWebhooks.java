@@ -10,6 +10,7 @@ import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.NamespaceCommand.NoteMissed;
 import io.spillway.cluster.directory.NamespaceCommand.PutWebhook;
@@ -58,7 +59,7 @@ public final class SealedWebhooks {
     public record Webhook(String name, Optional<AccountName> account, URI url, boolean inside,
             Optional<Secret> token) {
         public Webhook {
-            if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
+            if (!name.matches(NamespaceName.PREFIX + "[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
                 throw new IllegalArgumentException("\"" + name
                         + "\" is not a valid webhook name; write 1 to 63 letters, digits, - and _, a letter or digit first");
             }

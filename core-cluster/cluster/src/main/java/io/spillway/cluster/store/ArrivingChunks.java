@@ -1,5 +1,6 @@
 package io.spillway.cluster.store;
 
+import java.util.function.Predicate;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +72,7 @@ public final class ArrivingChunks implements AutoCloseable {
             ByteBuffer bytes)
             throws ObjectStoreException {
         Place place = new Place(container.ref(), write, piece.index());
-        StoragePolicies.Chosen policy = node.settings().policies().adopt(piece.policy(), container.storagePolicy(),
+        StoragePolicies.Chosen policy = node.policies(container.name()).adopt(piece.policy(), container.storagePolicy(),
                 node.conscience().nodes());
         if (piece.at() == 0) {
             drop(place);
@@ -145,9 +146,9 @@ public final class ArrivingChunks implements AutoCloseable {
     }
 
     /** Gives up what has come, and was not taken. Meanwhile it may have come to another node, and the sweep of orphans removes it. */
-    public void forget() {
-        close();
-        waiting.clear();
+    public void forget(Predicate<ContainerRef> containers) {
+        List.copyOf(begun.keySet()).stream().filter(place -> containers.test(place.container)).forEach(this::drop);
+        waiting.keySet().removeIf(place -> containers.test(place.container));
     }
 
     @Override

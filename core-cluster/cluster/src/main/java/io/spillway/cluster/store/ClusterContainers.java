@@ -17,6 +17,7 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
@@ -52,7 +53,7 @@ abstract class ClusterContainers implements Containers {
             boolean locking) throws ObjectStoreException {
         AccountName account = access.enterNew(context, Action.CREATE_CONTAINER, name);
         if (storagePolicy.isPresent()) {
-            node.settings().policies().get(storagePolicy.get());
+            node.policies(name).get(storagePolicy.get());
         }
         Outcome outcome = directory.createContainer(account, name, storagePolicy, locking);
         if (outcome instanceof Outcome.Refused(Refusal.NameTaken taken)) {
@@ -107,7 +108,7 @@ abstract class ClusterContainers implements Containers {
     public Capacity capacity(ContainerName name) throws ObjectStoreException {
         ContainerEntry container = directory.findContainer(name)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
-        DataSecurity security = node.settings().policies()
+        DataSecurity security = node.policies(name)
                 .choose(Optional.empty(), container.storagePolicy(), node.conscience().nodes()).policy().security();
         long free = node.conscience().scores().stream().filter(volume -> volume.score() > 0)
                 .mapToLong(volume -> volume.status().freeBytes()).sum();
@@ -221,5 +222,10 @@ abstract class ClusterContainers implements Containers {
 
     private static ContainerStat stat(ContainerEntry entry) {
         return new ContainerStat(entry.account(), entry.name(), entry.created(), entry.storagePolicy());
+    }
+
+    @Override
+    public Namespaces namespaces() {
+        return directory.namespaces();
     }
 }

@@ -257,7 +257,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
 
     private ObjectStat write(RequestContext context, ContainerEntry container, PutRequest request, ObjectSource source)
             throws ObjectStoreException, IOException {
-        StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
+        StoragePolicies.Chosen policy = node.policies(container.name()).choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
         ObjectAttributes attributes = access.stored(container).ofNewObject(context, request.attributes());
         requireLockable(directory, container, request.lock(), source);
@@ -278,7 +278,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
     public ObjectStat importObject(RequestContext context, PutRequest request, SourceHistory history,
             ObjectSource source) throws ObjectStoreException, IOException {
         ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
-        StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
+        StoragePolicies.Chosen policy = node.policies(container.name()).choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
         if (!request.lock().equals(ObjectLock.NONE) && directory.locking(container.ref()).isEmpty()) {
             throw new ObjectStoreException.NotLocking();
@@ -363,7 +363,7 @@ public final class ClusterObjectStore extends ClusterContainers implements Objec
         StoredAccess origin = access.enter(context, Action.READ_OBJECT, request.source());
         ContainerEntry from = origin.container();
         ContainerEntry to = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
-        StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(), to.storagePolicy(),
+        StoragePolicies.Chosen policy = node.policies(to.name()).choose(request.storagePolicy(), to.storagePolicy(),
                 node.conscience().nodes());
         node.requireAllowed(request.lock().retention());
         ObjectVersion source = resolve(origin, request.source());

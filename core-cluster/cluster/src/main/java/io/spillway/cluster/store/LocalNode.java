@@ -12,6 +12,8 @@ import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.RemoteChunks;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -48,9 +50,18 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
      * The storage policy of an object that is stored already. Another site may have given it one that this site does not have;
      * then its bytes are kept as those of other objects here.
      */
-    StoragePolicies.Chosen storagePolicy(StoragePolicyName name) throws ObjectStoreException {
-        StoragePolicies policies = settings.policies();
+    StoragePolicies.Chosen storagePolicy(ContainerName bucket, StoragePolicyName name) throws ObjectStoreException {
+        StoragePolicies policies = policies(bucket);
         return policies.get(policies.policies().containsKey(name) ? name : policies.standard(conscience.nodes()));
+    }
+
+    /** The storage policies of a bucket's namespace. */
+    StoragePolicies policies(ContainerName bucket) throws ObjectStoreException {
+        NamespaceName name = bucket.namespace();
+        return name.isDefault()
+                ? settings.policies()
+                : settings.policies().of(directory.namespaces().find(name).orElseThrow(() -> new ObjectStoreException.Damaged(
+                        "the settings of namespace " + name + " are missing; set them with: spillway namespace create")));
     }
 
     Proposals proposals() {

@@ -137,7 +137,7 @@ public final class RecalledChunks implements LocalChunks {
             ObjectSource bytes) throws ObjectStoreException, IOException {
         ObjectVersion version = version(entry, generation);
         Metachunk known = find(entry, generation, metachunk);
-        StoragePolicies.Chosen policy = node.storagePolicy(version.head().storagePolicy());
+        StoragePolicies.Chosen policy = node.storagePolicy(entry.name(), version.head().storagePolicy());
         ChunkOwner owner = new ChunkOwner(entry.account(), entry.name(), entry.ref(), generation.key(), write);
         try (MetachunkWriter writer = MetachunkWriter.open(node, policy.policy(), known.length())) {
             copy(bytes, writer, known.length());

@@ -81,7 +81,7 @@ final class Uploads implements MultipartUploads {
             throws ObjectStoreException {
         ContainerEntry container = access.enter(context, Action.BEGIN_UPLOAD, request.container(), request.key());
         filters.get().requireUnfiltered(context, container.account(), request, OptionalLong.empty());
-        StoragePolicies.Chosen policy = node.settings().policies().choose(request.storagePolicy(),
+        StoragePolicies.Chosen policy = node.policies(container.name()).choose(request.storagePolicy(),
                 container.storagePolicy(), node.conscience().nodes());
         node.requireAllowed(request.lock().retention());
         node.requireStorable(request.checksums());

@@ -44,7 +44,7 @@ public final class VersionRewrites {
         ContainerEntry container = access.enter(context, Authoriser.Action.WRITE_OBJECT, bucket, head.key());
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
-            BodyWriter.Body _ = bodies.write(context, ciphertext, order(head, version, Optional.empty()), write);
+            BodyWriter.Body _ = bodies.write(context, ciphertext, order(container.name(), head, version, Optional.empty()), write);
             // The compact encoding of a plain commit has no room for the nonces of 10,000 parts.
             Outcome.Applied _ = write.commit(Origin.Way.DIRECT,
                     new ContainerCommand.ImportObject(commit(write, version, head, condition), node.clock().instant()),
@@ -63,7 +63,7 @@ public final class VersionRewrites {
         VersionId version = node.newVersion();
         ObjectHead head = plain.head();
         BodyKey key = encryption.newKey(container, Encryption.Request.NONE).orElseThrow(VersionRewrites::changed);
-        BodyWriter.Order order = order(head, version, Optional.of(key));
+        BodyWriter.Order order = order(container.name(), head, version, Optional.of(key));
         try (ObjectContent content = StoredContent.open(node, container.ref(), plain.stat(container.name()))
                 .orElseThrow(VersionRewrites::changed);
                 PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
@@ -81,9 +81,9 @@ public final class VersionRewrites {
         return new ObjectStoreException.PreconditionFailed("that the object is unchanged");
     }
 
-    private BodyWriter.Order order(ObjectHead head, VersionId version, Optional<BodyKey> key)
+    private BodyWriter.Order order(ContainerName bucket, ObjectHead head, VersionId version, Optional<BodyKey> key)
             throws ObjectStoreException {
-        return new BodyWriter.Order(node.storagePolicy(head.storagePolicy()), 0, Set.of(), Long.MAX_VALUE,
+        return new BodyWriter.Order(node.storagePolicy(bucket, head.storagePolicy()), 0, Set.of(), Long.MAX_VALUE,
                 Provenance.of(version), key);
     }
 

@@ -230,7 +230,7 @@ final class ChunkRepairer {
             return directory.findContainer(container).flatMap(bucket -> key.map(known -> new ChunkDescription(
                     new ChunkDescription.ChunkOwner(bucket.account(), bucket.name(), container, known, copies.write()),
                     new ChunkDescription.ChunkPosition(0, copies.index()),
-                    bucket.storagePolicy().orElse(planner.policies().standard(conscience.nodes())),
+                    planner.namedPolicy(bucket).orElse(planner.policies().standard(conscience.nodes())),
                     RepairGoal.digest(copies))));
         } catch (ObjectStoreException _) {
             return Optional.empty();

@@ -15,8 +15,10 @@ import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.Fragment;
 import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
@@ -38,9 +40,15 @@ record RepairPlanner(DirectoryEngine directory, Conscience conscience, StoragePo
 
     /** A container that names a policy means it; the others have at least the default for so many nodes. */
     int leastCopies(ContainerRef container) {
-        return directory.findContainer(container).filter(entry -> entry.storagePolicy().isEmpty()).isPresent()
+        return directory.findContainer(container).filter(entry -> namedPolicy(entry).isEmpty()).isPresent()
                 ? policies.standardCopies(conscience.nodes())
                 : 1;
+    }
+
+    /** The storage policy that a bucket or its namespace names. */
+    Optional<StoragePolicyName> namedPolicy(ContainerEntries.ContainerEntry bucket) {
+        return bucket.storagePolicy()
+                .or(() -> directory.namespaces().find(bucket.name().namespace()).flatMap(Namespace::storagePolicy));
     }
 
     private Optional<StoragePolicy> assigned(Optional<StoragePolicyName> name, long length) {

@@ -1,5 +1,6 @@
 package io.spillway.tiering.target.admin;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -173,7 +174,7 @@ public final class TargetAdministration {
         settings.put(TargetRequest.COMPRESSION, request.compression());
         settings.put(TargetOptions.LAYOUT, TargetRequest.text(layout));
         settings.putAll(request.packs());
-        settings.put(TargetRequest.ACCOUNTS, accounts(request.settings(),
+        settings.put(TargetRequest.ACCOUNTS, accounts(given.name(), request.settings(),
                 records.find(given.name()).map(TargetRecord::settings).orElse(Map.of())));
         settings.putAll(pace.settings());
         boolean readOnly = TargetRequest.isReadOnly(request.settings());
@@ -292,17 +293,18 @@ public final class TargetAdministration {
         named.addAll(more);
         named.removeAll(fewer);
         settings.put(TargetRequest.ACCOUNTS, String.join(",", named));
-        settings.put(TargetRequest.ACCOUNTS, accounts(settings, record.settings()));
+        settings.put(TargetRequest.ACCOUNTS, accounts(name, settings, record.settings()));
         return described(put(record, settings));
     }
 
     /** Those that were named before may be gone since. */
-    private String accounts(Map<String, String> settings, Map<String, String> before) throws TierException {
+    private String accounts(String target, Map<String, String> settings, Map<String, String> before) throws TierException {
         String checked = TargetRequest.checkedAccounts(settings);
         Set<String> unknown = TargetRequest.accounts(settings);
         unknown.removeAll(TargetRequest.accounts(before));
         unknown.removeAll(Set.of("*", AccountName.DEFAULT.value()));
-        accounts.get().forEach(account -> unknown.remove(account.value()));
+        accounts.get().stream().filter(NamespaceName.of(target)::contains)
+                .forEach(account -> unknown.remove(NamespaceName.local(account.value())));
         if (!unknown.isEmpty()) {
             throw new TierException("there is no account " + unknown.iterator().next()
                     + "; create it with spillway key create, or list the accounts with: spillway account list");

@@ -47,10 +47,12 @@ public interface RentedMachines extends AutoCloseable {
      * @param processor that the package is for: x86_64 or arm64
      * @param sha256 of the package, in hexadecimal digits
      * @param invitation by which the appliance there will know its first site
+     * @param namespace that the sites pair for; the instance creates it with this S3 {@code region}, unless it is {@code default}
      * @param port of S3 there
      * @param clients from where that port can be reached: an address and its prefix, such as 203.0.113.7/32
      */
-    record Contents(Path archive, String processor, String sha256, String invitation, int port, String clients) {
+    record Contents(Path archive, String processor, String sha256, String invitation, int port, String clients,
+            String namespace, String region) {
         @Override
         public String toString() {
             return "package " + sha256;

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.access.BucketAccess.Ownership;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.ContainerDocuments;
@@ -38,7 +39,7 @@ import io.spillway.policy.access.MalformedPolicyException;
 public final class AccessSettings {
     static final String OWNERSHIP = "x-amz-object-ownership";
     private static final Pattern PRINCIPAL = Pattern
-            .compile("arn:aws:(?:iam|sts)::([a-z0-9][a-z0-9._-]{0,63}):(user/|role/)?");
+            .compile("arn:aws:(?:iam|sts)::(" + NamespaceName.PREFIX + "[a-z0-9][a-z0-9._-]{0,63}):(user/|role/)?");
 
     private final Containers containers;
     private final IamApi iam;
@@ -112,7 +113,7 @@ public final class AccessSettings {
             String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body(call))).toString()
                     .replaceFirst("^\uFEFF", "");
             AccessPolicy policy = BucketAccess.parse(text);
-            policy.requireAbout(call.bucket().value());
+            policy.requireAbout(call.bucket().local());
             requirePrincipals(policy, call.owner());
             if (policy.isPublic() && read(call).has(Block.BlockPublicPolicy)) {
                 throw new ObjectStoreException.PublicAccessBlocked(Block.BlockPublicPolicy);
@@ -134,6 +135,10 @@ public final class AccessSettings {
                 continue;
             }
             AccountName account = new AccountName(arn.group(1));
+            if (!owner.namespace().contains(account)) {
+                throw new S3Exception(S3ErrorCode.MALFORMED_POLICY, "Invalid principal in policy: " + principal
+                        + " is outside this namespace; write account IDs like " + owner);
+            }
             try {
                 if (!containers.hasAccount(account)
                         || (account.equals(owner) && arn.group(2) != null && !iam.hasPrincipal(account, principal))) {
@@ -231,7 +236,7 @@ public final class AccessSettings {
     }
 
     private static S3Exception missing(S3Call call, S3ErrorCode code, String what) {
-        return new S3Exception(code, "The bucket has no " + what).detail("BucketName", call.bucket().value());
+        return new S3Exception(code, "The bucket has no " + what).detail("BucketName", call.bucket().local());
     }
 
     static byte[] body(S3Call call) throws S3Exception, IOException {

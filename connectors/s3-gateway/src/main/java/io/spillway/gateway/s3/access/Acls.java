@@ -7,6 +7,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStore;
@@ -15,6 +16,7 @@ import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+
 /** Gets and puts the ACL of a bucket or an object version. */
 public final class Acls {
     private final ObjectStore store;
@@ -53,7 +55,7 @@ public final class Acls {
                     "Give the ACL either in headers or in the body");
         }
         Acl.Request asked = inHeaders.isPresent() ? inHeaders.get() : AclSyntax.read(body, owner);
-        requireGrantees(asked, store);
+        requireGrantees(call.namespace(), asked, store);
         // Read after the body, which a client can send slowly.
         BucketAccess bucket = store.configuration(call.bucket()).access();
         if (!bucket.hasAcls()) {
@@ -66,10 +68,11 @@ public final class Acls {
         return acl;
     }
 
-    public static void requireGrantees(Acl.Request asked, Containers containers) throws S3Exception {
+    public static void requireGrantees(NamespaceName namespace, Acl.Request asked, Containers containers) throws S3Exception {
         if (asked instanceof Acl.Explicit(List<Acl.Grant> grants)) {
             for (Acl.Grant grant : grants) {
-                if (!grant.isGroup() && !containers.hasAccount(new AccountName(grant.grantee()))) {
+                if (!grant.isGroup() && !(namespace.contains(grant.grantee())
+                        && containers.hasAccount(new AccountName(grant.grantee())))) {
                     throw S3Exception.invalidArgument("CanonicalUser/ID", grant.grantee(),
                             "Invalid id: there is no such account");
                 }

@@ -51,13 +51,13 @@ public final class EarlyChecks {
         }
         if (call.headers().has("x-amz-source-expected-bucket-owner")) {
             requireOwner(call, "x-amz-source-expected-bucket-owner", containers
-                    .configuration(CopySource.parse(call.header("x-amz-copy-source").orElse("")).container()).owner());
+                    .configuration(CopySource.parse(call.header("x-amz-copy-source").orElse("")).container().in(call.namespace())).owner());
         }
         if (exists && call.path().ofKey().isEmpty() && call.operation().method().equals("PUT")) {
             containers.statContainer(call.context(), call.bucket());
         }
         if (call.context().access().acl().isPresent()) {
-            Acls.requireGrantees(call.context().access().acl().get(), containers);
+            Acls.requireGrantees(call.namespace(), call.context().access().acl().get(), containers);
         }
     }
 

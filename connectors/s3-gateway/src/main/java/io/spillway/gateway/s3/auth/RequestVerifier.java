@@ -20,9 +20,11 @@ import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.request.Endpoints;
 import io.spillway.gateway.s3.request.RequestHead;
 import io.spillway.gateway.s3.request.ResourcePath;
 
@@ -35,23 +37,20 @@ public final class RequestVerifier {
 
     private final AccessKeys keys;
     private final Clock clock;
-    private final String region;
-    private final Optional<String> domain;
+    private final Endpoints endpoints;
     private final boolean presignedV2;
     private final SigningKey.Cache signingKeys = new SigningKey.Cache();
     /** Requests of the same second share their timestamp, and parsing it costs as much as the signature. */
     private volatile Map.Entry<String, Instant> lastTimestamp = Map.entry("19700101T000000Z", Instant.EPOCH);
 
     /**
-     * @param domain under which hosts name buckets
      * @param presignedV2 whether addresses that were presigned by Signature Version 2 are accepted
      */
-    public RequestVerifier(AccessKeys keys, Clock clock, String region, Optional<String> domain,
+    public RequestVerifier(AccessKeys keys, Clock clock, Endpoints endpoints,
             boolean presignedV2) {
         this.keys = keys;
         this.clock = clock;
-        this.region = region;
-        this.domain = domain;
+        this.endpoints = endpoints;
         this.presignedV2 = presignedV2;
     }
 
@@ -64,10 +63,15 @@ public final class RequestVerifier {
             return withoutSignedChunks(head, Principal.AccountPrincipal.ANONYMOUS);
         }
         SignatureClaim claim = SignatureClaim.read(head);
-        requireScope(claim, "s3", region);
+        requireScope(claim, "s3");
         requireTime(claim);
         requireSignedHeaders(head, claim);
         AccessKey key = key(head, claim.scope().keyId());
+        String region = endpoints.regionOf(key.account().namespace());
+        if (!claim.scope().region().equals(region)) {
+            throw malformed(claim, "the region '" + claim.scope().region() + "' is wrong; expecting '" + region + "'")
+                    .detail("Region", region);
+        }
         SigningKey signing = signingKeys.of(key, claim.scope());
         if (!signing.verifies(claim.stringToSign(head), claim.signature())) {
             throw mismatch(key.id()).detail("StringToSign", claim.stringToSign(head))
@@ -93,7 +97,7 @@ public final class RequestVerifier {
         String policy = field(fields, "policy");
         String signature = field(fields, v4 ? "x-amz-signature" : "signature");
         if (v4) {
-            SignatureClaim.Scope scope = formScope(fields);
+            SignatureClaim.Scope scope = formScope(head, fields);
             AccessKey key = key(head, scope.keyId());
             if (!signingKeys.of(key, scope).verifies(policy, signature)) {
                 throw mismatch(key.id());
@@ -114,7 +118,7 @@ public final class RequestVerifier {
                 key.principal(), new Payload.Unsigned(), Optional.empty());
     }
 
-    private SignatureClaim.Scope formScope(Map<String, String> fields) throws S3Exception {
+    private SignatureClaim.Scope formScope(RequestHead head, Map<String, String> fields) throws S3Exception {
         String algorithm = field(fields, "x-amz-algorithm");
         if (!algorithm.equals(SignatureClaim.ALGORITHM)) {
             throw S3Exception.invalidArgument("x-amz-algorithm", algorithm, "Only AWS4-HMAC-SHA256 is supported");
@@ -126,6 +130,7 @@ public final class RequestVerifier {
             throw S3Exception.invalidArgument("x-amz-date", date, "The date must have the form yyyyMMdd'T'HHmmss'Z'");
         }
         String credential = field(fields, "x-amz-credential");
+        String region = endpoints.regionOf(claimedNamespace(head, credential.split("/", 2)[0]));
         String expected = date.substring(0, date.indexOf('T')) + "/" + region + "/s3/aws4_request";
         return SignatureClaim.Scope.parse(credential).filter(scope -> scope.text().equals(expected)).orElseThrow(
                 () -> S3Exception.invalidArgument("x-amz-credential", credential, "Expecting <YOUR-AKID>/" + expected));
@@ -153,7 +158,7 @@ public final class RequestVerifier {
                     + " Expires and AWSAccessKeyId parameters; Expires must be a number of seconds since 1970");
         }
         AccessKey key = key(head, head.query().get(SignatureV2.KEY_ID).orElse(""));
-        String host = ResourcePath.virtualHost(head, domain).map(bucket -> "/" + bucket).orElse("");
+        String host = ResourcePath.virtualHost(head, endpoints.domainOf(head)).map(bucket -> "/" + bucket).orElse("");
         if (!SignatureV2.verifies(key.secret(), head, host)) {
             throw mismatch(key.id()).detail("StringToSign", SignatureV2.stringToSign(head, host));
         }
@@ -193,7 +198,7 @@ public final class RequestVerifier {
         SignatureClaim claim = SignatureClaim.read(new RequestHead(head.method(), head.path(), head.query(),
                 head.headers().with(Map.of("x-amz-content-sha256", hash))));
         SignatureClaim.Scope scope = claim.scope();
-        requireScope(claim, scope.service().equals("sts") ? "sts" : "iam", scope.region());
+        requireScope(claim, scope.service().equals("sts") ? "sts" : "iam");
         requireTime(claim);
         requireSignedHeaders(head, claim);
         Optional<Secret> token = token(head).filter(text -> !text.isEmpty()).map(Secret::new);
@@ -204,6 +209,28 @@ public final class RequestVerifier {
             throw mismatch(scope.keyId());
         }
         return Optional.of(new IamApi.Signer(scope.keyId(), token));
+    }
+
+    public Endpoints endpoints() {
+        return endpoints;
+    }
+
+    /** The namespace of the key that a request names, unverified. Only for CORS, which precedes any signature. */
+    public NamespaceName claimedNamespace(RequestHead head) {
+        return claimedNamespace(head, head.query().get("X-Amz-Credential").or(() -> head.query().get(SignatureV2.KEY_ID))
+                .or(() -> head.headers().get("authorization").map(text -> text.replaceFirst("^.*?Credential=", "")))
+                .orElse("").split("/", 2)[0]);
+    }
+
+    private NamespaceName claimedNamespace(RequestHead head, String keyId) {
+        try {
+            if (!keyId.isEmpty() && !endpoints.namespaces().all().isEmpty()) {
+                return key(head, keyId).account().namespace();
+            }
+        } catch (S3Exception _) {
+            // Verification reports the unknown key.
+        }
+        return endpoints.namespaceOf(Principal.AccountPrincipal.ANONYMOUS, head);
     }
 
     private static Optional<String> token(RequestHead head) throws S3Exception {
@@ -238,17 +265,13 @@ public final class RequestVerifier {
         };
     }
 
-    private static void requireScope(SignatureClaim claim, String service, String region) throws S3Exception {
+    private static void requireScope(SignatureClaim claim, String service) throws S3Exception {
         SignatureClaim.Scope scope = claim.scope();
         if (!scope.terminator().equals("aws4_request")) {
             throw malformed(claim, "the terminal of the credential is wrong; expecting 'aws4_request'");
         }
         if (!scope.service().equals(service)) {
             throw malformed(claim, "the service '" + scope.service() + "' is wrong; expecting '" + service + "'");
-        }
-        if (!scope.region().equals(region)) {
-            throw malformed(claim, "the region '" + scope.region() + "' is wrong; expecting '" + region + "'")
-                    .detail("Region", region);
         }
         if (!claim.timestamp().startsWith(scope.date() + "T")) {
             throw malformed(claim, "the date of the credential is not that of the request");

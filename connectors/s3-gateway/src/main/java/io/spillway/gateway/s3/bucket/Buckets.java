@@ -21,6 +21,7 @@ import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.object.RequestAttributes;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+import io.spillway.gateway.s3.request.Endpoints;
 import io.spillway.gateway.s3.tagging.TagRules;
 import io.spillway.gateway.s3.xml.XmlInput;
 import io.spillway.gateway.s3.xml.XmlOutput;
@@ -36,12 +37,12 @@ public final class Buckets {
 
     private final Containers containers;
     private final AccessSettings access;
-    private final String region;
+    private final Endpoints endpoints;
 
-    public Buckets(Containers containers, AccessSettings access, String region) {
+    public Buckets(Containers containers, AccessSettings access, Endpoints endpoints) {
         this.access = access;
         this.containers = containers;
-        this.region = region;
+        this.endpoints = endpoints;
     }
 
     public S3Response create(S3Call call) throws S3Exception, ObjectStoreException, IOException {
@@ -56,17 +57,17 @@ public final class Buckets {
                 containers.createContainer(call.context(), call.bucket(), policy);
             }
         } catch (ObjectStoreException.ContainerExists e) {
-            if (!e.byCaller() || !region.equals(UNNAMED_REGION) || policy.isPresent() || !tags.equals(Tags.NONE)
+            if (!e.byCaller() || !region(call).equals(UNNAMED_REGION) || policy.isPresent() || !tags.equals(Tags.NONE)
                     || wouldChange(call)) {
                 throw e;
             }
-            return withArn(call).with("location", "/" + call.bucket());
+            return withArn(call).with("location", "/" + call.bucket().local());
         }
         access.initialise(call, documents);
         if (!tags.equals(Tags.NONE)) {
             containers.tagContainer(call.context(), call.bucket(), tags);
         }
-        return withArn(call).with("location", "/" + call.bucket());
+        return withArn(call).with("location", "/" + call.bucket().local());
     }
 
     /** In us-east-1, S3 accepts a repeated creation and resets the ACL. Here it succeeds only if nothing would change. */
@@ -81,11 +82,11 @@ public final class Buckets {
 
     public S3Response head(S3Call call) throws ObjectStoreException {
         containers.statContainer(call.context(), call.bucket());
-        return withArn(call).with("x-amz-bucket-region", region);
+        return withArn(call).with("x-amz-bucket-region", region(call));
     }
 
     private static S3Response withArn(S3Call call) {
-        return S3Response.of(200).with("x-amz-bucket-arn", "arn:aws:s3:::" + call.bucket());
+        return S3Response.of(200).with("x-amz-bucket-arn", "arn:aws:s3:::" + call.bucket().local());
     }
 
     public S3Response delete(S3Call call) throws ObjectStoreException {
@@ -94,6 +95,7 @@ public final class Buckets {
     }
 
     public S3Response location(S3Call call) throws ObjectStoreException {
+        String region = region(call);
         containers.statContainer(call.context(), call.bucket());
         return S3Response.xml(XmlOutput.result("LocationConstraint")
                 .characters(region.equals(UNNAMED_REGION) ? "" : region));
@@ -137,24 +139,25 @@ public final class Buckets {
 
     /** ListBuckets; the continuation token is the name of the last bucket of the page before. */
     public S3Response list(S3Call call) throws S3Exception, ObjectStoreException {
+        String region = region(call);
         Optional<String> prefix = call.query().get("prefix");
         String after = call.query().get("continuation-token").orElse("");
         int limit = limit(call.query().get("max-buckets"));
         List<ContainerStat> matching = containers.listContainers(call.context()).stream()
-                .filter(stat -> stat.name().value().startsWith(prefix.orElse("")))
+                .filter(stat -> stat.name().local().startsWith(prefix.orElse("")))
                 .filter(_ -> call.query().get("bucket-region").orElse(region).equals(region))
-                .filter(stat -> stat.name().value().compareTo(after) > 0).toList();
+                .filter(stat -> stat.name().local().compareTo(after) > 0).toList();
         List<ContainerStat> page = matching.subList(0, Math.min(limit, matching.size()));
         XmlOutput xml = XmlOutput.result("ListAllMyBucketsResult");
         String account = call.account().value();
         xml.open("Owner").element("ID", account).element("DisplayName", account).close().open("Buckets");
         for (ContainerStat stat : page) {
-            xml.open("Bucket").element("Name", stat.name().value())
+            xml.open("Bucket").element("Name", stat.name().local())
                     .element("CreationDate", HttpDates.xml(stat.created())).element("BucketRegion", region).close();
         }
         xml.close();
         if (page.size() < matching.size()) {
-            xml.element("ContinuationToken", page.getLast().name().value());
+            xml.element("ContinuationToken", page.getLast().name().local());
         }
         return S3Response.xml(xml.element("Prefix", prefix));
     }
@@ -183,7 +186,7 @@ public final class Buckets {
         XmlInput xml = XmlInput.open(document, "CreateBucketConfiguration");
         while (xml.nextChild()) {
             switch (xml.name()) {
-                case "LocationConstraint" -> requireOwnRegion(xml.text().strip());
+                case "LocationConstraint" -> requireOwnRegion(region(call), xml.text().strip());
                 case "Tags" -> tags = TagRules.ofNewBucket(xml);
                 default ->
                     throw S3Exception.notImplemented("The element " + xml.name() + " of a bucket's configuration");
@@ -192,7 +195,11 @@ public final class Buckets {
         return tags;
     }
 
-    private void requireOwnRegion(String constraint) throws S3Exception {
+    private String region(S3Call call) {
+        return endpoints.regionOf(call.namespace());
+    }
+
+    private static void requireOwnRegion(String region, String constraint) throws S3Exception {
         if (!constraint.isEmpty() && !constraint.equals(region)) {
             throw new S3Exception(S3ErrorCode.ILLEGAL_LOCATION_CONSTRAINT, "The " + constraint
                     + " location constraint is incompatible for the region specific endpoint this request was sent"

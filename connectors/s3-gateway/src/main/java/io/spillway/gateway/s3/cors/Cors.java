@@ -42,7 +42,7 @@ public final class Cors {
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
         return DOCUMENT.get(containers, call).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.NO_SUCH_CORS_CONFIGURATION, "The CORS configuration does not exist")
-                        .detail("BucketName", call.bucket().value()));
+                        .detail("BucketName", call.bucket().local()));
     }
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {

@@ -32,7 +32,7 @@ public final class DefaultEncryption {
                 .map(BucketEncryption::parse)
                 .orElseThrow(() -> new S3Exception(S3ErrorCode.NO_ENCRYPTION_CONFIGURATION,
                         "The server side encryption configuration was not found")
-                        .detail("BucketName", call.bucket().value()));
+                        .detail("BucketName", call.bucket().local()));
         XmlOutput xml = XmlOutput.result(ROOT).open("Rule");
         rule.byDefault()
                 .ifPresent(encryption -> xml.open(BY_DEFAULT)

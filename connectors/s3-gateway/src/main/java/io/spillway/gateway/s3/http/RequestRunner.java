@@ -169,6 +169,7 @@ final class RequestRunner {
             Frontend.Routed routed = api.route(head, id, (InetSocketAddress) exchange.channel().localAddress(),
                     exchange.connection().client().getAddress());
             AccountName account = routed.caller().account();
+            heads = heads.in(routed.bucket().map(ContainerName::namespace).orElseGet(account::namespace));
             if (!routed.caller().isAnonymous()) {
                 caller = Optional.of(routed.caller());
                 exchange.connection().known();
@@ -218,6 +219,7 @@ final class RequestRunner {
         }
 
         private boolean perform(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
+            heads = heads.in(routed.namespace());
             target = Optional.of(new Target(routed.account(), routed.operation(), routed.path().inBucket(),
                     routed.path().ofKey(), routed.request().head()));
             awaitTurn(places, routed.account());

@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.gateway.s3.date.HttpDates;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
@@ -27,14 +28,17 @@ final class ResponseHeads {
 
     private final SiteDoor site;
     private final Clock clock;
+    private final NamespaceName namespace;
     private final Optional<Frontend> frontend;
     private final Map<String, String> extra;
 
     ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra) {
-        this(site, clock, extra, Optional.empty());
+        this(site, clock, extra, Optional.empty(), NamespaceName.DEFAULT);
     }
 
-    private ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra, Optional<Frontend> frontend) {
+    private ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra, Optional<Frontend> frontend,
+            NamespaceName namespace) {
+        this.namespace = namespace;
         this.frontend = frontend;
         this.extra = extra;
         this.site = site;
@@ -47,7 +51,11 @@ final class ResponseHeads {
     }
 
     ResponseHeads of(Frontend other) {
-        return new ResponseHeads(site, clock, extra, Optional.of(other));
+        return new ResponseHeads(site, clock, extra, Optional.of(other), namespace);
+    }
+
+    ResponseHeads in(NamespaceName other) {
+        return other.equals(namespace) ? this : new ResponseHeads(site, clock, extra, frontend, other);
     }
 
     private String date() {
@@ -71,7 +79,7 @@ final class ResponseHeads {
         head.headers()
                 .set(HttpHeaderNames.DATE, date()).set(HttpHeaderNames.SERVER, "Spillway");
         extra.forEach(head.headers()::set);
-        site.asOf().ifPresent(time -> head.headers().set("x-spillway-as-of", time));
+        site.asOf(namespace).ifPresent(time -> head.headers().set("x-spillway-as-of", time));
         for (Map.Entry<String, String> header : response.headers().entrySet()) {
             head.headers().set(header.getKey(), header.getValue());
         }

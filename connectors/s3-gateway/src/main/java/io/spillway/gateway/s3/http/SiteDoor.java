@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 
+import io.spillway.cluster.api.name.NamespaceName;
+
 /**
  * The way in for another site that follows this one, or is followed. It is on the port of S3, so that one port is open between the
  * two, and has nothing else in common with S3. Whoever stands behind it seals what is said.
@@ -21,7 +23,7 @@ public interface SiteDoor {
         }
 
         @Override
-        public Optional<Instant> asOf() {
+        public Optional<Instant> asOf(NamespaceName namespace) {
             return Optional.empty();
         }
     };
@@ -43,5 +45,5 @@ public interface SiteDoor {
     }
 
     /** Up to which time this site has everything, if it follows another one; every answer says so. */
-    Optional<Instant> asOf();
+    Optional<Instant> asOf(NamespaceName namespace);
 }

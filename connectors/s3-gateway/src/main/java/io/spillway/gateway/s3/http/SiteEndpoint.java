@@ -8,6 +8,7 @@ import java.util.concurrent.Semaphore;
 
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.gateway.s3.body.HeapBudget;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
@@ -23,8 +24,8 @@ final class SiteEndpoint {
     private static final long GROWTH_OF_SITE_CALL = 16;
     /** A call is there as it came, opened, and read. */
     private static final long SITE_CALL_COPIES = 3;
-    /** Far more than another site makes at once. */
-    private static final int SITE_CALLS = 32;
+    /** Far more than other sites make at once: each paired namespace holds four long polls. */
+    private static final int SITE_CALLS = 32 + 8 * Namespaces.MAX;
     /** Whose part of the heap the calls of another site take. */
     private static final AccountName SITE = new AccountName("other.site");
 

@@ -53,7 +53,7 @@ public final class BucketLifecycle {
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
         StoredLifecycle stored = containers.lifecycle(call.context(), call.bucket()).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.NO_SUCH_LIFECYCLE, "The lifecycle configuration does not exist")
-                        .detail("BucketName", call.bucket().value()));
+                        .detail("BucketName", call.bucket().local()));
         return S3Response.xml(document(stored.read())).with(SMALL, stored.smallObjects().header());
     }
 

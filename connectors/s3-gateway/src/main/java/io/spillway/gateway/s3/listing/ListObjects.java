@@ -166,7 +166,7 @@ public final class ListObjects {
     }
 
     private static XmlOutput begin(String root, S3Call call, KeyEncoding encoding, ListRequest request) {
-        XmlOutput xml = XmlOutput.result(root).element("Name", call.bucket().value())
+        XmlOutput xml = XmlOutput.result(root).element("Name", call.bucket().local())
                 .element("Prefix", encoding.apply(request.prefix())).element("MaxKeys", request.limit());
         if (!request.delimiter().isEmpty()) {
             xml.element("Delimiter", encoding.apply(request.delimiter()));

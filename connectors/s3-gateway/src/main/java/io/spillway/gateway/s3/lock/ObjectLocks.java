@@ -30,7 +30,7 @@ public final class ObjectLocks {
         ObjectLock.Settings settings = store.objectLock(call.context(), call.bucket()).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.OBJECT_LOCK_CONFIGURATION_NOT_FOUND,
                         "Object Lock configuration does not exist for this bucket").detail("BucketName",
-                                call.bucket().value()));
+                                call.bucket().local()));
         XmlOutput xml = XmlOutput.result("ObjectLockConfiguration").element("ObjectLockEnabled", "Enabled");
         settings.retention().ifPresent(retention -> {
             Period period = retention.period();

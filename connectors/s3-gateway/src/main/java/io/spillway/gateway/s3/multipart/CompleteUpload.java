@@ -42,7 +42,7 @@ public final class CompleteUpload {
         XmlOutput xml = XmlOutput.result("CompleteMultipartUploadResult")
                 .element("Location",
                         scheme + "://" + call.headers().get("host").orElse("") + call.request().head().canonicalPath())
-                .element("Bucket", call.bucket().value())
+                .element("Bucket", call.bucket().local())
                 .element("Key", call.key().value()).element("ETag", ObjectHeaders.quoted(stat.etag()));
         for (Checksum checksum : stat.checksums()) {
             xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, parts.size()));

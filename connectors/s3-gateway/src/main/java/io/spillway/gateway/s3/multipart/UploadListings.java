@@ -40,7 +40,7 @@ public final class UploadListings {
         int after = marker(query.get("part-number-marker"));
         call.heap().hold(PageSize.HEAP);
         PartListing page = uploads.listParts(call.context(), UploadParameters.upload(call), after, limit);
-        XmlOutput xml = XmlOutput.result("ListPartsResult").element("Bucket", call.bucket().value())
+        XmlOutput xml = XmlOutput.result("ListPartsResult").element("Bucket", call.bucket().local())
                 .element("Key", encoding.apply(call.key().value())).element("UploadId", query.get("uploadId"));
         encoding.announce(xml);
         owner(xml, call).element("StorageClass", ObjectStat.STANDARD).element("PartNumberMarker", after)
@@ -79,7 +79,7 @@ public final class UploadListings {
         UploadListRequest request = new UploadListRequest(query.get("prefix").orElse(""), delimiter, keyMarker,
                 afterUpload, PageSize.of(query, "max-uploads"));
         UploadListing page = page(call, request, encoding);
-        XmlOutput xml = XmlOutput.result("ListMultipartUploadsResult").element("Bucket", call.bucket().value())
+        XmlOutput xml = XmlOutput.result("ListMultipartUploadsResult").element("Bucket", call.bucket().local())
                 .element("KeyMarker", encoding.apply(keyMarker)).element("UploadIdMarker", uploadMarker.orElse(""))
                 .element("Prefix", encoding.apply(request.prefix())).element("MaxUploads", request.limit())
                 .element("IsTruncated", page.nextKey().isPresent());

@@ -61,7 +61,7 @@ public final class Uploads {
                 LockRules.ofNewObject(call.headers()));
         UploadId id = store.createUpload(EncryptionHeaders.ofWrite(call), request, kind);
         S3Response response = UploadParameters.dated(S3Response.xml(XmlOutput.result("InitiateMultipartUploadResult")
-                .element("Bucket", call.bucket().value()).element("Key", call.key().value())
+                .element("Bucket", call.bucket().local()).element("Key", call.key().value())
                 .element("UploadId", id.value())),
                 store.deadline(call.internal(), new UploadRef(call.bucket(), call.key(), id)));
         response = EncryptionHeaders.describe(call,

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.event.NotificationRule.Kind;
 import io.spillway.cluster.api.event.ObjectEvent;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.error.S3ErrorCode;
@@ -78,9 +79,9 @@ public final class Notifications {
         XmlInput xml = XmlInput.open(call.body().readSmall(MAX_BODY, call.heap()), "NotificationConfiguration");
         while (xml.nextChild()) {
             NotificationRule rule = switch (xml.name()) {
-                case "QueueConfiguration" -> rule(xml, Kind.QUEUE);
-                case "TopicConfiguration" -> rule(xml, Kind.TOPIC);
-                case "CloudFunctionConfiguration" -> rule(xml, Kind.FUNCTION);
+                case "QueueConfiguration" -> rule(call.namespace(), xml, Kind.QUEUE);
+                case "TopicConfiguration" -> rule(call.namespace(), xml, Kind.TOPIC);
+                case "CloudFunctionConfiguration" -> rule(call.namespace(), xml, Kind.FUNCTION);
                 case "EventBridgeConfiguration" -> throw S3Exception.notImplemented("EventBridge");
                 default -> throw XmlInput.malformed("unknown element " + xml.name());
             };
@@ -97,7 +98,7 @@ public final class Notifications {
         return S3Response.of(200);
     }
 
-    private static NotificationRule rule(XmlInput xml, Kind kind) throws S3Exception {
+    private static NotificationRule rule(NamespaceName namespace, XmlInput xml, Kind kind) throws S3Exception {
         String id = UUID.randomUUID().toString();
         String arn = "";
         List<String> events = new ArrayList<>();
@@ -123,7 +124,7 @@ public final class Notifications {
         if (id.length() > MAX_ID) {
             throw S3Exception.invalidArgument("Id", id, "An Id has at most " + MAX_ID + " characters");
         }
-        return new NotificationRule(id, kind, arn, webhook(arn), events, affixes.prefix, affixes.suffix);
+        return new NotificationRule(id, kind, arn, namespace.qualify(webhook(arn)), events, affixes.prefix, affixes.suffix);
     }
 
     private static String event(String name) throws S3Exception {

@@ -23,7 +23,8 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
 
     /** Finds the source and holds the request's conditions against it. */
     public static CopySource of(S3Call call, ObjectReader objects) throws S3Exception, ObjectStoreException {
-        ObjectRef source = parse(call.header("x-amz-copy-source").orElse(""));
+        ObjectRef named = parse(call.header("x-amz-copy-source").orElse(""));
+        var source = new ObjectRef(named.container().in(call.namespace()), named.key(), named.version());
         ObjectStat stat = stat(call, objects, source);
         ReadConditions conditions = ReadConditions.ofCopySource(call.headers());
         conditions.require(stat);

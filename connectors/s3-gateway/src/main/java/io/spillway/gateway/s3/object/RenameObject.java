@@ -64,7 +64,7 @@ public final class RenameObject {
     private static ObjectKey source(S3Call call) throws S3Exception {
         String header = call.header(SOURCE).orElse("");
         String path = PercentCoding.decodePath(header.startsWith("/") ? header.substring(1) : header);
-        String bucket = call.bucket().value() + "/";
+        String bucket = call.bucket().local() + "/";
         String key = path.startsWith(bucket) ? path.substring(bucket.length()) : path;
         if (key.isEmpty() || header.contains("?")) {
             throw S3Exception.invalidArgument(SOURCE, header, SOURCE + " must be /BUCKET/KEY, URL-encoded");

@@ -5,6 +5,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -78,6 +79,10 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
 
     public AccountName account() {
         return request.principal().account();
+    }
+
+    public NamespaceName namespace() {
+        return path.inBucket().map(ContainerName::namespace).orElseGet(() -> account().namespace());
     }
 
     public ClientBody body() throws S3Exception {

@@ -122,7 +122,7 @@ public final class AccessLogs implements RequestObserver {
 
     private void deliver(Batch batch) {
         Source source = batch.partition.source;
-        ContainerName target = new ContainerName(source.logging.required("TargetBucket"));
+        ContainerName target = source.bucket.namespace().bucket(source.logging.required("TargetBucket"));
         String lines = batch.lines.toString();
         try {
             // Another account may have taken the name of a deleted target.
@@ -149,7 +149,7 @@ public final class AccessLogs implements RequestObserver {
         String time = TIME.format(eventTime ? partition.day : clock.instant());
         String folder = partitioned.isEmpty()
                 ? ""
-                : "%s/%s/%s/%s/".formatted(source.owner, region, source.bucket,
+                : "%s/%s/%s/%s/".formatted(source.owner, delivery.namespaces().region(source.bucket.namespace(), region), source.bucket.local(),
                         time.substring(0, 10).replace('-', '/'));
         return source.logging.required("TargetPrefix") + folder + time
                 + HexFormat.of().withUpperCase().toHexDigits(UUID.randomUUID().getLeastSignificantBits());

@@ -56,7 +56,7 @@ public final class BucketLogging {
         if (status.find(ENABLED, "TargetObjectKeyFormat").filter(format -> format.children().size() > 1).isPresent()) {
             throw XmlInput.malformed("TargetObjectKeyFormat holds either SimplePrefix or PartitionedPrefix");
         }
-        ContainerName target = ResourcePath.container(status.required(ENABLED, "TargetBucket"));
+        ContainerName target = ResourcePath.container(status.required(ENABLED, "TargetBucket")).in(call.namespace());
         AccountName owner = containers.configuration(call.bucket()).owner();
         try {
             if (!containers.configuration(target).owner().equals(owner)) {
@@ -72,7 +72,7 @@ public final class BucketLogging {
                 throw S3Exception.invalidArgument("TargetGrants", "",
                         "The target bucket does not allow ACLs; grant access to the logs in its bucket policy");
             }
-            Acls.requireGrantees(grants.get(), containers);
+            Acls.requireGrantees(call.namespace(), grants.get(), containers);
         }
         return DOCUMENT.put(containers, call, status);
     }
@@ -85,6 +85,6 @@ public final class BucketLogging {
 
     private static S3Exception invalidTarget(ContainerName target, String message) {
         return new S3Exception(S3ErrorCode.INVALID_TARGET_BUCKET_FOR_LOGGING, message).detail("TargetBucket",
-                target.value());
+                target.local());
     }
 }

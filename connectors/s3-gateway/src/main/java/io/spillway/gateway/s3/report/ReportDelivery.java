@@ -27,9 +27,11 @@ import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.ResourcePath;
+
 /** Writes reports as a service principal, so that the destination's policy or ACL must allow them, as in S3. */
 public final class ReportDelivery {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -46,10 +48,14 @@ public final class ReportDelivery {
     record Route(String service, AccountName account, ContainerName source, ContainerName destination,
             Optional<Acl.Request> acl, Optional<Encryption> encryption) {}
 
+    Namespaces namespaces() {
+        return store.namespaces();
+    }
+
     ObjectStat put(Route route, String key, String contentType, byte[] content)
             throws S3Exception, ObjectStoreException, IOException {
         Identity identity = new Identity.Iam(List.of(route.service), List.of(), Optional.empty(),
-                Map.of("aws:sourcearn", List.of("arn:aws:s3:::" + route.source), "aws:sourceaccount",
+                Map.of("aws:sourcearn", List.of("arn:aws:s3:::" + route.source.local()), "aws:sourceaccount",
                         List.of(route.account.value()),
                         // A service belongs to no account, so grants to the destination's own account must not match it.
                         "aws:principalaccount", List.of(), "aws:principalarn", List.of(), "aws:principalisawsservice",

@@ -2,10 +2,10 @@ package io.spillway.gateway.s3.request;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.gateway.s3.error.S3ErrorCode;
@@ -24,6 +24,15 @@ public sealed interface ResourcePath {
             case Service _ -> Optional.empty();
             case Bucket(ContainerName bucket) -> Optional.of(bucket);
             case Key(ContainerName bucket, ObjectKey _) -> Optional.of(bucket);
+        };
+    }
+
+    /** The same path within a namespace. */
+    default ResourcePath in(NamespaceName namespace) {
+        return switch (this) {
+            case Service _ -> this;
+            case Bucket(ContainerName bucket) -> new Bucket(bucket.in(namespace));
+            case Key(ContainerName bucket, ObjectKey key) -> new Key(bucket.in(namespace), key);
         };
     }
 
@@ -61,7 +70,7 @@ public sealed interface ResourcePath {
         if (domain.isEmpty()) {
             return Optional.empty();
         }
-        String host = head.headers().get("host").orElse("").toLowerCase(Locale.ROOT).replaceFirst(":[0-9]+$", "");
+        String host = Endpoints.host(head);
         String suffix = "." + domain.get();
         return host.endsWith(suffix)
                 ? Optional.of(host.substring(0, host.length() - suffix.length()))

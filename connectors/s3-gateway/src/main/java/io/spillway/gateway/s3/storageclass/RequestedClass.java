@@ -42,7 +42,7 @@ public final class RequestedClass {
         String name = asked.get();
         boolean repeated = name.equalsIgnoreCase(sourceClass);
         return switch (classes.destination(call.owner(), name)) {
-            case Destination.Open _ when classes.takesObjects(name) -> asked;
+            case Destination.Open _ when classes.takesObjects(call.namespace(), name) -> asked;
             case Destination.Open _ when repeated -> Optional.empty();
             case Destination.Open _ -> throw new S3Exception(S3ErrorCode.INVALID_STORAGE_CLASS,
                     "The target of this storage class is being evacuated or is out of service. Write the object as STANDARD")

@@ -3,6 +3,7 @@ package io.spillway.gateway.s3.storageclass;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
@@ -24,7 +25,7 @@ public interface StorageClasses {
     Destination destination(AccountName account, String storageClass);
 
     /** False while the target of this class is being evacuated, or cannot be opened. */
-    boolean takesObjects(String storageClass);
+    boolean takesObjects(NamespaceName namespace, String storageClass);
 
     /** Lifecycle rules may name classes other than S3's from format level 24 on. */
     FormatLevels levels();

@@ -59,7 +59,7 @@ public final class Tagging {
         Tags tags = store.containerTags(call.context(), call.bucket());
         if (tags.equals(Tags.NONE)) {
             throw new S3Exception(S3ErrorCode.NO_SUCH_TAG_SET, "The TagSet does not exist").detail("BucketName",
-                    call.bucket().value());
+                    call.bucket().local());
         }
         return document(tags);
     }

@@ -68,7 +68,7 @@ public final class BucketWebsite {
     static S3Exception notConfigured(S3Call call) {
         return new S3Exception(S3ErrorCode.NO_SUCH_WEBSITE_CONFIGURATION,
                 "The specified bucket does not have a website configuration")
-                .detail("BucketName", call.bucket().value());
+                .detail("BucketName", call.bucket().local());
     }
 
     private static void validateDocuments(XmlElement site) throws S3Exception {

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.gateway.s3.GatewayFixture;
 import io.spillway.gateway.s3.InMemoryAccessKeys;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.request.Endpoints;
 import io.spillway.gateway.s3.request.Headers;
 import io.spillway.gateway.s3.request.RequestHead;
 import org.junit.jupiter.api.Test;
@@ -36,7 +38,7 @@ class PublishedExamplesTest {
     private static RequestVerifier verifier(Instant now) {
         InMemoryAccessKeys keys = new InMemoryAccessKeys();
         keys.add(GatewayFixture.KEY);
-        return new RequestVerifier(keys, Clock.fixed(now, ZoneOffset.UTC), "us-east-1", Optional.empty(), true);
+        return new RequestVerifier(keys, Clock.fixed(now, ZoneOffset.UTC), new Endpoints(Namespaces.NONE, "us-east-1", Optional.empty()), true);
     }
 
     private static RequestHead head(String method, String target, String signedHeaders, String signature,

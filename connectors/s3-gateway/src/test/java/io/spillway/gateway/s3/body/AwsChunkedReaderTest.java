@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.zip.CRC32;
 
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.gateway.s3.GatewayFixture;
 import io.spillway.gateway.s3.InMemoryAccessKeys;
 import io.spillway.gateway.s3.RawRequest;
@@ -23,6 +24,7 @@ import io.spillway.gateway.s3.TestSigner;
 import io.spillway.gateway.s3.auth.RequestVerifier;
 import io.spillway.gateway.s3.auth.VerifiedRequest;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.request.Endpoints;
 import io.spillway.gateway.s3.request.Headers;
 import io.spillway.gateway.s3.request.RequestHead;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,8 +69,7 @@ class AwsChunkedReaderTest {
             new String(request.head(), StandardCharsets.UTF_8).lines().skip(1).filter(line -> !line.isEmpty())
                     .forEach(line -> headers.add(Map.entry(line.substring(0, line.indexOf(':')),
                             line.substring(line.indexOf(':') + 1))));
-            VerifiedRequest verified = new RequestVerifier(keys, Clock.systemUTC(), GatewayFixture.REGION,
-                    Optional.empty(), true)
+            VerifiedRequest verified = new RequestVerifier(keys, Clock.systemUTC(), new Endpoints(Namespaces.NONE, GatewayFixture.REGION, Optional.empty()), true)
                     .verify(RequestHead.parse("PUT", "/bucket/key", new Headers(headers)));
             return ClientBody.open(verified, inPieces(other, random));
         }

@@ -22,12 +22,14 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.gateway.swift.request.Json;
 import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.policy.access.AccessPolicy;
 import io.spillway.policy.access.MalformedPolicyException;
+
 /** Validates Keystone v3 tokens. Keystone lets a token validate itself, so no service user is needed. A project is an account. */
 public final class Keystone implements AutoCloseable {
     static final String ID_PREFIX = "keystone:";
@@ -102,7 +104,7 @@ public final class Keystone implements AutoCloseable {
     private Optional<Validated> read(JsonNode token) {
         String project = token.at("/project/id").asText();
         // Access rules are not enforced here, so a token that has them is refused.
-        if (!AccountName.isLegal(project) || token.path("application_credential").has("access_rules")) {
+        if (!AccountName.isLegal(project) || !NamespaceName.DEFAULT.contains(project) || token.path("application_credential").has("access_rules")) {
             return Optional.empty();
         }
         boolean operator = token.path("roles").findValuesAsText("name").stream()

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
@@ -21,6 +22,7 @@ import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.gateway.swift.request.SwiftPath;
 import io.spillway.policy.access.AccessQuery;
 import io.spillway.policy.access.MalformedPolicyException;
+
 /** Turns container ACLs into statements of the bucket policy, so that the store enforces them for every API. */
 record ContainerAcls(Containers store, AccessKeys keys) {
     static final String READ = "x-container-read";
@@ -62,8 +64,8 @@ record ContainerAcls(Containers store, AccessKeys keys) {
         }
         int number = 0;
         for (ObjectNode grant : grants(call.path().account(), header, List.of(acl.split(",")))) {
-            grant.put("Sid", sid + number++).putArray("Resource").add("arn:aws:s3:::" + bucket)
-                    .add("arn:aws:s3:::" + bucket + "/*");
+            grant.put("Sid", sid + number++).putArray("Resource").add("arn:aws:s3:::" + bucket.local())
+                    .add("arn:aws:s3:::" + bucket.local() + "/*");
             statements.add(grant);
         }
         try {
@@ -83,7 +85,7 @@ record ContainerAcls(Containers store, AccessKeys keys) {
                 ? List.of("s3:GetObject", "s3:ListBucket")
                 : List.of("s3:PutObject", "s3:DeleteObject");
         List<ObjectNode> grants = new ArrayList<>();
-        List<String> named = elements.stream().flatMap(element -> arn(element).stream()).toList();
+        List<String> named = elements.stream().flatMap(element -> arn(owner.namespace(), element).stream()).toList();
         if (!named.isEmpty()) {
             grants.add(allow(named, actions));
         }
@@ -140,9 +142,10 @@ record ContainerAcls(Containers store, AccessKeys keys) {
     }
 
     /** As in Swift, an element that names nobody grants nothing. */
-    private Optional<String> arn(String element) {
+    private Optional<String> arn(NamespaceName namespace, String element) {
         String[] parts = element.replaceFirst("^" + SwiftPath.ACCOUNT_PREFIX, "").split(":", 2);
-        Optional<AccessKeys.AccessKey> key = keys.find(parts[parts.length - 1]);
+        Optional<AccessKeys.AccessKey> key = keys.find(parts[parts.length - 1])
+                .filter(found -> namespace.contains(found.account()));
         if (key.isPresent()) {
             return Optional.of(key.get().identity() instanceof Identity.Iam user
                     ? user.arns().getFirst()

@@ -27,7 +27,7 @@ public record ContainerNames(Containers store, BucketCatalog catalog) {
 
     public Optional<ContainerName> find(SwiftPath path) throws ObjectStoreException {
         if (ContainerName.isLegal(path.container())) {
-            ContainerName same = new ContainerName(path.container());
+            ContainerName same = path.account().namespace().bucket(path.container());
             if (owns(path.account(), same)) {
                 return Optional.of(same);
             }
@@ -51,7 +51,7 @@ public record ContainerNames(Containers store, BucketCatalog catalog) {
         Optional<String> name = catalog.find(bucket).map(found -> found.documents().get(DOCUMENT));
         return name.isPresent() && find(new SwiftPath(account, name.get(), "")).equals(Optional.of(bucket))
                 ? name.get()
-                : bucket.value();
+                : bucket.local();
     }
 
     /** Only a miss waits for the read barrier; the store passes one before it authorises anything. */
@@ -68,7 +68,7 @@ public record ContainerNames(Containers store, BucketCatalog catalog) {
         String readable = (path.container() + "-").replaceAll("[^A-Za-z0-9]+", "-").replaceFirst("^-", "")
                 .toLowerCase(Locale.ROOT);
         byte[] hash = Sha256.digest().digest((path.account() + "/" + path.container()).getBytes(UTF_8));
-        return new ContainerName(readable.substring(0, Math.min(MAX_READABLE, readable.length()))
+        return path.account().namespace().bucket(readable.substring(0, Math.min(MAX_READABLE, readable.length()))
                 + HexFormat.of().formatHex(hash, 0, 8));
     }
 }

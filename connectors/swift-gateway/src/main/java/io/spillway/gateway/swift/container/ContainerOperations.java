@@ -55,7 +55,7 @@ public final class ContainerOperations {
         headers.put("x-timestamp", Metadata.timestamp(created));
         headers.put("last-modified", HttpDates.header(Metadata.lastModified(created)));
         headers.put("x-storage-policy", POLICY);
-        headers.put("x-spillway-bucket", bucket.value());
+        headers.put("x-spillway-bucket", bucket.local());
         Versioning versioning = store.versioning(call.internal(), bucket);
         if (versioning != Versioning.OFF) {
             headers.put(VERSIONS_ENABLED, versioning == Versioning.ENABLED ? "True" : "False");
@@ -74,7 +74,7 @@ public final class ContainerOperations {
         RequestContext creating = call.needing("s3:CreateBucket");
         // A repeated PUT completes one that was interrupted here.
         if (store.setting(creating, bucket, ContainerNames.DOCUMENT).isEmpty()
-                && !bucket.value().equals(call.path().container())) {
+                && !bucket.local().equals(call.path().container())) {
             store.configure(creating, bucket, ContainerNames.DOCUMENT, Optional.of(call.path().container()));
         }
         if (!changes.isEmpty() || call.header(VERSIONS_ENABLED).isPresent()) {
@@ -87,10 +87,10 @@ public final class ContainerOperations {
         String name = call.path().container();
         ContainerName derived = ContainerNames.derived(call.path());
         for (ContainerName bucket : ContainerName.isLegal(name)
-                ? List.of(new ContainerName(name), derived)
+                ? List.of(call.path().account().namespace().bucket(name), derived)
                 : List.of(derived)) {
             if (bucket.equals(derived)) {
-                directory.requireUpgraded("A container name that is not a free bucket name");
+                directory.requireUpgraded(call.path().account(), "A container name that is not a free bucket name");
             }
             try {
                 store.createContainer(call.needing("s3:CreateBucket"), bucket, Optional.empty());

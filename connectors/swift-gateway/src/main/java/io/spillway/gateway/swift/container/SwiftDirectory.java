@@ -24,5 +24,5 @@ public interface SwiftDirectory {
     void authorise(RequestContext context, Action action, ObjectRef object) throws ObjectStoreException;
 
     /** Refuses a feature that format 23 would misread, until the upgrade is finished. */
-    void requireUpgraded(String feature) throws ObjectStoreException;
+    void requireUpgraded(AccountName account, String feature) throws ObjectStoreException;
 }

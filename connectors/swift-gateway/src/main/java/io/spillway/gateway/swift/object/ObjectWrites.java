@@ -119,7 +119,7 @@ public final class ObjectWrites {
     private void checkManifest(SwiftCall call, ObjectRef ref, Manifest manifest)
             throws SwiftException, ObjectStoreException {
         directory.authorise(call.needing("s3:PutObject"), Action.WRITE_OBJECT, ref);
-        directory.requireUpgraded("A Swift large object");
+        directory.requireUpgraded(call.path().account(), "A Swift large object");
         if (store.objectLock(call.internal(), ref.container()).isPresent()) {
             throw new SwiftException(409,
                     "Object lock cannot protect segments; use a single PUT or an S3 multipart upload");
@@ -156,6 +156,9 @@ public final class ObjectWrites {
                 account.isPresent() ? SwiftPath.account(SwiftPath.decode(account.get())) : call.path().account(),
                 SwiftPath.decode(call.header(header).orElse("")));
         var _ = path.key();
+        if (!call.path().account().namespace().contains(path.account())) {
+            throw new SwiftException(403, "Access Denied");
+        }
         requireVisible(call, path);
         return path;
     }

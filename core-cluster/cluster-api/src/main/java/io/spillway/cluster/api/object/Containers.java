@@ -11,6 +11,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.policy.lifecycle.Deadlines;
 import io.spillway.policy.lifecycle.Lifecycle;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
@@ -159,4 +160,8 @@ public interface Containers {
 
     public record ContainerStat(AccountName account, ContainerName name, Instant created,
             Optional<StoragePolicyName> storagePolicy) {}
+
+    default Namespaces namespaces() {
+        return Namespaces.NONE;
+    }
 }

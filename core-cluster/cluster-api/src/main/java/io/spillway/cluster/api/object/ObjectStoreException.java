@@ -30,8 +30,8 @@ public abstract sealed class ObjectStoreException extends Exception {
         private final String name;
 
         public NoSuchContainer(ContainerName container) {
-            super("bucket " + container + " does not exist");
-            name = container.value();
+            super("bucket " + container.local() + " does not exist");
+            name = container.local();
         }
 
         public String name() {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.NamespaceName;
 
 /** The targets of the namespace. What was put is durable, and found, once {@link #put} has returned. */
 public interface TargetRecords {
@@ -62,7 +63,7 @@ public interface TargetRecords {
          * @throws IllegalArgumentException if no target can be called so
          */
         public static void requireName(String name) {
-            if (!name.matches("[a-z0-9][a-z0-9-]{0,62}")) {
+            if (!name.matches(NamespaceName.PREFIX + "[a-z0-9][a-z0-9-]{0,62}")) {
                 throw new IllegalArgumentException("\"" + name
                         + "\" cannot name a target; use 1 to 63 of a-z 0-9 - and begin with a letter or digit");
             }

@@ -3,6 +3,7 @@ package io.spillway.cluster.api.transition;
 import java.io.IOException;
 import java.nio.file.Path;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /** Copies of the namespace's own tables: containers, accounts, access keys. */
@@ -13,4 +14,7 @@ public interface NamespaceBackups {
      * @return how far the log had been applied to it: copies of one term ascend by this
      */
     long copyNamespaceTo(Path file) throws ObjectStoreException, IOException;
+
+    /** Removes everything from such a copy that does not belong to this namespace, which is not the default one. */
+    void reduceTo(NamespaceName namespace, Path copy) throws IOException;
 }

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -45,6 +46,7 @@ final class ValueCodecs {
         PlaceLists.register(module);
         text(module, AccountName.class, AccountName::value, AccountName::new);
         text(module, ContainerName.class, ContainerName::value, ContainerName::new);
+        text(module, NamespaceName.class, NamespaceName::value, NamespaceName::new);
         text(module, ObjectKey.class, ObjectKey::value, ObjectKey::new);
         text(module, StoragePolicyName.class, StoragePolicyName::value, StoragePolicyName::new);
         text(module, Period.class, Period::toString, Period::parse);

@@ -9,6 +9,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
 import io.spillway.cluster.api.transition.ContainerBackups;
@@ -22,6 +23,7 @@ import io.spillway.cluster.directory.container.BackupIncrement;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.ContainerRefit;
+import io.spillway.cluster.directory.namespace.NamespaceExtract;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
@@ -149,5 +151,14 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     @Override
     public long lastCommit(ContainerRef container, List<IntentId> committed) throws ObjectStoreException {
         return group.read(container, reads -> reads.lastCommit(committed));
+    }
+
+    @Override
+    public void reduceTo(NamespaceName namespace, Path copy) throws IOException {
+        try {
+            NamespaceExtract.reduce(copy, namespace);
+        } catch (DamagedFileException | VolumeFailedException e) {
+            throw new IOException("the backup of namespace " + namespace + " cannot be written: " + e.getMessage(), e);
+        }
     }
 }

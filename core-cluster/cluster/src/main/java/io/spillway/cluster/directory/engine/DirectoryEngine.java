@@ -31,6 +31,7 @@ import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -53,6 +54,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
@@ -674,8 +676,23 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
     }
 
     /** The other site, if there is one, its secret sealed. */
-    public Optional<SealedSite> site() {
-        return group.namespace().site();
+    public Optional<SealedSite> site(NamespaceName namespace) {
+        return Optional.ofNullable(sites().get(namespace));
+    }
+
+    public Map<NamespaceName, SealedSite> sites() {
+        return group.namespace().sites();
+    }
+
+    /** The namespaces for which this site is not the primary. */
+    public Set<NamespaceName> secondaries() {
+        return sites().entrySet().stream().filter(site -> site.getValue().role() != SealedSite.Role.WRITES)
+                .map(Map.Entry::getKey).collect(Collectors.toSet());
+    }
+
+    @Override
+    public Namespaces namespaces() {
+        return () -> group.namespace().namespaces();
     }
 
     /** All webhooks, their addresses and tokens sealed. */

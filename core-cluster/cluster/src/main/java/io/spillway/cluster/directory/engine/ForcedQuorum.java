@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.random.RandomGenerator;
@@ -77,7 +78,7 @@ public final class ForcedQuorum {
                 }
             }
             return new Survey(Instant.ofEpochMilli(time.get()), unreadable, damaged,
-                    files.namespace().site().isPresent());
+                    !files.namespace().sites().isEmpty());
         }
     }
 
@@ -130,8 +131,8 @@ public final class ForcedQuorum {
 
     /** The other site may have changes that the survivor lacks, at positions that will now be used again. */
     static List<NamespaceCommand> fences(NamespaceFile namespace) {
-        return namespace.site().stream()
-                .<NamespaceCommand>map(site -> new NamespaceCommand.PutSite(site.in(SealedSite.Role.RESTORED))).toList();
+        return namespace.sites().entrySet().stream()
+                .<NamespaceCommand>map(site -> NamespaceCommand.pairing(site.getKey(), Optional.of(site.getValue().in(SealedSite.Role.RESTORED)))).toList();
     }
 
     /** Whether the cluster has a group map, so that other nodes hold metadata which a recovery must keep. */

@@ -36,7 +36,12 @@ final class NamespaceCommands {
     private NamespaceCommands() {}
 
     static Outcome apply(Database file, NamespaceCommand command, long now) {
+        Optional<Outcome> missing = NamespaceTable.refuseIfMissing(file, command);
+        if (missing.isPresent()) {
+            return missing.get();
+        }
         return switch (command) {
+            case NamespaceCommand.OfNamespace change -> NamespaceTable.apply(file, change);
             case ReserveName reserve -> reserve(file, reserve, now);
             case NamespaceCommand.Activate(ContainerRef ref) -> move(file, ref, State.ACTIVE);
             case NamespaceCommand.BeginClosing(ContainerRef ref) -> move(file, ref, State.CLOSING);
@@ -79,7 +84,7 @@ final class NamespaceCommands {
     }
 
     private static Outcome reserve(Database file, ReserveName command, long now) {
-        if (RegistryRows.site(file).filter(site -> site.role() != SealedSite.Role.WRITES).isPresent()) {
+        if (NamespaceTable.site(file, command.name().namespace()).filter(site -> site.role() != SealedSite.Role.WRITES).isPresent()) {
             return new Outcome.Refused(new Refusal.Following());
         }
         Optional<ContainerEntry> holder = NamespaceRows.byName(file, command.name());

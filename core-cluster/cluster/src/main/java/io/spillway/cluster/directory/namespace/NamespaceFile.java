@@ -22,6 +22,8 @@ import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
@@ -62,6 +64,7 @@ public final class NamespaceFile implements AutoCloseable {
 
     private volatile FormatLevel level;
     private volatile GroupRows groups;
+    private volatile Map<NamespaceName, Namespace> namespaces;
     private volatile Object identityStamp = new Object();
     private volatile Object functionStamp = new Object();
     private volatile Object bucketStamp = new Object();
@@ -71,6 +74,7 @@ public final class NamespaceFile implements AutoCloseable {
         this.clock = clock;
         this.level = file.write(NamespaceSchema.FORMAT::levelOf);
         this.groups = new GroupRows(file);
+        this.namespaces = file.write(database -> NamespaceTable.all(database, this::tell));
     }
 
     /** Opens the file, or makes it in a directory that has never been used. */
@@ -158,6 +162,9 @@ public final class NamespaceFile implements AutoCloseable {
                             || command instanceof NamespaceCommand.RemoveAccount)) {
                 identityStamp = new Object();
             }
+            if (operations.stream().anyMatch(operation -> operation.command() instanceof NamespaceCommand.OfNamespace)) {
+                namespaces = NamespaceTable.all(database, this::tell);
+            }
             level = NamespaceSchema.FORMAT.levelOf(database);
             file.committed(position.index());
             return outcomes;
@@ -167,6 +174,7 @@ public final class NamespaceFile implements AutoCloseable {
     private static boolean changesNames(Operation operation) {
         return switch ((NamespaceCommand) operation.command()) {
             case NamespaceCommand.SwapSetting _ -> false;
+            case NamespaceCommand.OfNamespace _ -> false;
             case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.Activate _,NamespaceCommand.BeginClosing _,NamespaceCommand.FreeName _,NamespaceCommand.Forget _ ->
                 true;
             case NamespaceCommand.AddAccessKey _,NamespaceCommand.RemoveAccount _,NamespaceCommand.ChangeIdentities _,NamespaceCommand.ChangeFunctions _,NamespaceCommand.EndAccessKey _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.RemoveAccessKey _,NamespaceCommand.LimitAccount _,NamespaceCommand.CountUsage _,NamespaceCommand.PutTarget _,NamespaceCommand.RemoveTarget _,NamespaceCommand.RegisterPolicy _,NamespaceCommand.RemovePolicy _,NamespaceCommand.TimePolicy _,NamespaceCommand.PauseLifecycles _,NamespaceCommand.ResumeLifecycles _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.PutWebhook _,NamespaceCommand.RemoveWebhook _,NamespaceCommand.NoteMissed _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _ ->
@@ -301,9 +309,13 @@ public final class NamespaceFile implements AutoCloseable {
         return read(database -> NamespaceChanges.read(database, position, limit));
     }
 
-    /** The other site, if there is one. */
-    public Optional<SealedSite> site() {
-        return read(RegistryRows::site);
+    public Map<NamespaceName, Namespace> namespaces() {
+        return namespaces;
+    }
+
+    /** The other site of each paired namespace. */
+    public Map<NamespaceName, SealedSite> sites() {
+        return read(NamespaceTable::sites);
     }
 
     /** All webhooks, their addresses and tokens sealed. */
@@ -363,7 +375,8 @@ public final class NamespaceFile implements AutoCloseable {
     public boolean holdsSecrets() {
         return read(database -> database.one("""
                 SELECT EXISTS (SELECT 1 FROM access_key) OR EXISTS (SELECT 1 FROM target WHERE secrets > 0)
-                  OR EXISTS (SELECT 1 FROM webhook) OR EXISTS (SELECT 1 FROM site)""",
+                  OR EXISTS (SELECT 1 FROM webhook) OR EXISTS (SELECT 1 FROM site)
+                  OR EXISTS (SELECT 1 FROM setting WHERE name GLOB 'namespace-site/*')""",
                 row -> row.integer(1) == 1)).orElseThrow();
     }
 

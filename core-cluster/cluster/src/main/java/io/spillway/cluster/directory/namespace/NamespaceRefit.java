@@ -12,13 +12,14 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.SealedTarget;
-import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -90,6 +91,11 @@ public final class NamespaceRefit implements AutoCloseable {
 
     /** Lists a container that the file does not know. */
     public void add(ContainerEntry entry) {
+        NamespaceName namespace = entry.name().namespace();
+        if (!NamespaceTable.exists(file, namespace)) {
+            LOG.warn("The backup lacks the settings of namespace {}; set them with: spillway namespace create", namespace);
+            NamespaceTable.put(file, new Namespace(namespace, "us-east-1", Optional.empty(), Optional.empty(), List.of()));
+        }
         NamespaceCommands.addAccount(file, entry.account());
         NamespaceRows.insert(file, entry);
         file.update("INSERT OR REPLACE INTO incarnation VALUES (?,?,?)", entry.account().value(),
@@ -137,14 +143,15 @@ public final class NamespaceRefit implements AutoCloseable {
 
     /** Has the node take no writes, if there is another site: that one may have more than the backup. */
     public void fence() {
-        RegistryRows.site(file).ifPresent(site -> file.updateChecked("REPLACE INTO site VALUES (1,?,?)",
-                Cbor.encode(site.in(SealedSite.Role.RESTORED))));
+        NamespaceTable.sites(file).forEach((namespace, site) -> NamespaceCommands.apply(file,
+                NamespaceCommand.pairing(namespace, Optional.of(site.in(SealedSite.Role.RESTORED))), 0));
     }
 
     /** Removes all webhooks, whose addresses nobody can open. */
     public void dropWebhooks() {
         file.update("DELETE FROM webhook");
         file.update("DELETE FROM site");
+        file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceTable.SITES + "*");
     }
 
     /** Removes targets with credentials, which nobody can open, and answers their settings by their names. */

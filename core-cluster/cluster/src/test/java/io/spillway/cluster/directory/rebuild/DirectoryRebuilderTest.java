@@ -18,6 +18,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -280,14 +281,14 @@ class DirectoryRebuilderTest extends RebuildScenario {
         assertThat(rebuild(Set.of(), new Secrets.Kept((_, _) -> {}), 0, Optional.of(namespace)).dropped())
                 .isEqualTo(Rebuilt.Dropped.NOTHING);
         assertThat(directory.accessKeys()).hasSize(1);
-        assertThat(directory.site().orElseThrow().role()).as("the other site may have more")
+        assertThat(directory.site(NamespaceName.DEFAULT).orElseThrow().role()).as("the other site may have more")
                 .isEqualTo(SealedSite.Role.RESTORED);
         directory.close();
         Files.move(folder.resolve("second"), folder.resolve("lost"));
         assertThat(rebuild(Set.of(), DROPPED, 0, Optional.of(second)).dropped().accessKeys())
                 .containsExactly("AKIA1");
         assertThat(directory.accessKeys()).isEmpty();
-        assertThat(directory.site()).isEmpty();
+        assertThat(directory.site(NamespaceName.DEFAULT)).isEmpty();
     }
 
     @Test

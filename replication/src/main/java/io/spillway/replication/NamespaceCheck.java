@@ -1,0 +1,36 @@
+package io.spillway.replication;
+
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.account.AccessKeyRegister;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.replication.protocol.Message;
+import io.spillway.replication.site.SiteContext;
+
+/** Keeps a peer within the namespace that it is paired with, since different namespaces may have different peers. */
+final class NamespaceCheck {
+    private NamespaceCheck() {}
+
+    static boolean allows(SiteContext site, Message.Said request) {
+        return switch (request) {
+            case Message.Accounts accounts -> allows(site, accounts);
+            case Message.OfContainer one -> !site.isForeign(one.container());
+            case Message.ReadLeft read -> !site.isForeign(read.container()) && site.namespace().contains(read.bucket().value());
+            // Their handlers select by the namespace's accounts.
+            case Message.Functions _,Message.TargetKeys _,Message.ListLeft _,Message.ListChanges _ -> true;
+            case Message.Beat _,Message.Offer _,Message.BeginDrill _ -> true;
+        };
+    }
+
+    private static boolean allows(SiteContext site, Message.Accounts accounts) {
+        NamespaceName namespace = site.namespace();
+        Set<String> foreignKeys = site.keys().list().stream().filter(key -> !namespace.contains(key.account()))
+                .map(AccessKeyRegister.KeyEntry::id).collect(Collectors.toSet());
+        return accounts.limits().keySet().stream().allMatch(namespace::contains)
+                && accounts.keys().stream().noneMatch(key -> foreignKeys.contains(key.entry().id()))
+                && accounts.others().stream().noneMatch(site::isForeign)
+                && accounts.containers().stream().allMatch(bucket -> namespace.contains(bucket.account())
+                        && namespace.contains(bucket.name().value()) && !site.isForeign(bucket.ref()));
+    }
+}
