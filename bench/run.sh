@@ -23,6 +23,11 @@ if [[ " $* " =~ [\ ,=](minio|MINIO)[\ ,] ]]; then
   isolated=(unshare --map-root-user --net sh -c 'ip link set lo up && ip address add 192.0.2.1/32 dev lo && exec "$@"' sh)
 fi
 
+# The part "scale" counts the TCP segments of its network namespace.
+if [[ ${isolated[0]} == env && " $* " =~ [\ ,=](scale|SCALE)[\ ,] ]]; then
+  isolated=(unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' sh)
+fi
+
 exec "${isolated[@]}" "$java" -XX:+UseSerialGC -Xmx128m -XX:MaxDirectMemorySize=256m --enable-native-access=ALL-UNNAMED -cp "bench/target/*:bench/target/lib/*" \
   --add-exports=java.base/jdk.internal.module=ALL-UNNAMED \
   io.spillway.bench.Bench measure --launcher ./spillway --work "${BENCH_WORK:-bench/target/work}" \

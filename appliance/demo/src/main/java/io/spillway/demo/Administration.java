@@ -16,6 +16,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.ClusterAnswer;
+import io.spillway.admin.GroupsAnswer;
 import io.spillway.admin.LeftBehindAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.RunAnswer;
@@ -118,6 +119,18 @@ final class Administration implements AutoCloseable {
     String inviteNode(Map<String, String> wish) throws UnreachableException, RefusedException {
         return client.call(ClusterCalls.invite(wish))
                 .token();
+    }
+
+    GroupsAnswer groups() throws UnreachableException, RefusedException {
+        return client.call(ClusterCalls.groups());
+    }
+
+    void rebalance() throws UnreachableException, RefusedException {
+        client.execute(ClusterCalls.rebalance());
+    }
+
+    void removeNode(String node) throws UnreachableException, RefusedException {
+        client.execute(ClusterCalls.removeNode(node));
     }
 
     ClusterAnswer cluster() throws UnreachableException, RefusedException {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         "With --from and files older than 30 days, the folder is imported with its real ages, priced, tiered by the real clock,"
                 + " read back and exported. That needs disk space for three copies of it.",
         "With --sites 2, a second appliance follows the first and takes over when that is killed.",
-        "With --nodes 3, three nodes are one appliance, and any of them may fail.",
+        "With --nodes 3, three nodes are one appliance, and any of them may fail. With --nodes 6, they grow to six.",
         "Then the appliance stays up until Ctrl-C."}, footer = {"%nExamples:", "  spillway demo",
                 "  spillway demo --from ~/Pictures", "  spillway demo --sites 2",
                 "  spillway demo --exit --cloud localstack"})
@@ -46,7 +46,7 @@ public final class Demo implements Callable<Integer> {
     @Option(names = "--sites", paramLabel = "NUMBER", defaultValue = "1", description = "2 shows a pair of sites instead: one is lost, and the other one goes on.")
     private int sites;
 
-    @Option(names = "--nodes", paramLabel = "NUMBER", defaultValue = "1", description = "3 shows three nodes that are one appliance instead: one is killed, another one is lost, and clients notice nothing.")
+    @Option(names = "--nodes", paramLabel = "NUMBER", defaultValue = "1", description = "3 shows three nodes that are one appliance instead: one is killed, another one is lost, and clients notice nothing. 6 grows them to six under load, and loses one.")
     private int nodes;
 
     @Option(names = "--functions", description = "Shows functions instead: thumbnails, tags, a policy that tiers by tag, and a chargeback report.")
@@ -87,12 +87,12 @@ public final class Demo implements Callable<Integer> {
         if (sites != 1 && sites != 2) {
             throw new DemoException("--sites " + sites + " is not possible; write 1 or 2");
         }
-        if (nodes != 1 && nodes != 3) {
-            throw new DemoException("--nodes " + nodes + " is not possible; write 1 or 3");
+        if (nodes != 1 && nodes != 3 && nodes != 6) {
+            throw new DemoException("--nodes " + nodes + " is not possible; write 1, 3 or 6");
         }
-        if (sites + nodes > 2 && cloud != Cloud.DIRECTORY || sites == 2 && nodes == 3) {
+        if (sites + nodes > 2 && cloud != Cloud.DIRECTORY || sites == 2 && nodes > 1) {
             throw new DemoException(
-                    "the demos of two sites and of three nodes stand alone; leave out --cloud, or one of the two");
+                    "the demos of two sites and of several nodes stand alone; leave out --cloud, or one of the two");
         }
         if (functions) {
             tourOfFunctions();
@@ -124,8 +124,8 @@ public final class Demo implements Callable<Integer> {
             try {
                 if (sites == 2) {
                     tourOfTwoSites(children, folder, files);
-                } else if (nodes == 3) {
-                    tourOfThreeNodes(children, folder, files);
+                } else if (nodes > 1) {
+                    tourOfCluster(children, folder, files);
                 } else {
                     tour(children, folder, files);
                 }
@@ -199,8 +199,8 @@ public final class Demo implements Callable<Integer> {
         }
     }
 
-    private void tourOfThreeNodes(Children children, DemoFolder folder, SourceFiles files) throws Exception {
-        try (ThreeNodes tour = new ThreeNodes(narration, commands, folder, children)) {
+    private void tourOfCluster(Children children, DemoFolder folder, SourceFiles files) throws Exception {
+        try (ClusterTour tour = nodes == 3 ? new ThreeNodes(narration, commands, folder, children) : new SixNodes(narration, commands, folder, children)) {
             tour.give(files);
             narration.line("\nThe tour is over after %s: nothing was lost, nothing was changed.".formatted(
                     narration.soFar()));

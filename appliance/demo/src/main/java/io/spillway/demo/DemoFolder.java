@@ -25,8 +25,8 @@ record DemoFolder(Path path) {
     /** What the two sites of a pair are called. */
     static final String FIRST_SITE = "paris";
     static final String SECOND_SITE = "lyon";
-    /** With the one that takes another one's place. */
-    private static final int NODES = 4;
+    /** Of the largest tour. */
+    private static final int NODES = 6;
 
     /**
      * Makes the folder ready for a new tour.

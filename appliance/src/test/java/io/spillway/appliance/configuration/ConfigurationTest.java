@@ -98,6 +98,8 @@ class ConfigurationTest {
                 cluster:
                   address: 10.0.0.1:9322
                   location: paris.room1
+                  role: storage
+                  replace-after: 1h
                   tags: {model: x1}
                 score:
                   volume: {write: free, read: "100"}

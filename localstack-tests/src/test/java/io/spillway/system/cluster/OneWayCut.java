@@ -29,7 +29,7 @@ final class OneWayCut {
 
     private final Nodes nodes;
 
-    private OneWayCut(Nodes nodes) {
+    OneWayCut(Nodes nodes) {
         this.nodes = nodes;
     }
 
@@ -40,10 +40,7 @@ final class OneWayCut {
 
     /** Takes a folder and the number of rounds. Run in a network namespace that has nothing yet. */
     public static void main(String[] arguments) throws Exception {
-        ip("link", "set", "lo", "up");
-        // Room for rules before the one by which this machine reaches itself.
-        ip("rule", "add", "pref", "10", "table", "local");
-        ip("rule", "del", "pref", "0");
+        prepareNetwork();
         try (Nodes nodes = Nodes.start(Path.of(arguments[0]), 3, OneWayCut::asUser)) {
             OneWayCut network = new OneWayCut(nodes);
             for (int round = 0; round < Integer.parseInt(arguments[1]); round++) {
@@ -56,7 +53,14 @@ final class OneWayCut {
         }
     }
 
-    private static String[] asUser(int node) {
+    static void prepareNetwork() throws IOException, InterruptedException {
+        ip("link", "set", "lo", "up");
+        // Room for rules before the one by which this machine reaches itself.
+        ip("rule", "add", "pref", "10", "table", "local");
+        ip("rule", "del", "pref", "0");
+    }
+
+    static String[] asUser(int node) {
         return new String[]{"setpriv", "--reuid", String.valueOf(FIRST_USER + node), "--inh-caps", RIGHTS,
                 "--ambient-caps", RIGHTS};
     }
@@ -69,7 +73,7 @@ final class OneWayCut {
         }
     }
 
-    private void rule(String change, int from, int to) throws IOException, InterruptedException {
+    void rule(String change, int from, int to) throws IOException, InterruptedException {
         int user = FIRST_USER + from;
         ip("rule", change, "pref", "1", "uidrange", user + "-" + user, "ipproto", "tcp", "dport",
                 nodes.port(to) + "-" + (nodes.port(to) + 1), "blackhole");

@@ -35,8 +35,12 @@ class OneWayCutIT {
 
     @Test
     void theOthersGoOnWhenConnectionsFailInOneDirection() throws Exception {
+        runIsolated(OneWayCut.class, folder, Rounds.of("one-way", 1));
+    }
+
+    /** Runs a driver in a network namespace. Its arguments are the folder {@code nodes}, the rounds, and these. */
+    static void runIsolated(Class<?> main, Path folder, int rounds, String... more) throws Exception {
         requireNamespaces();
-        int rounds = Rounds.of("one-way", 1);
         Path output = folder.resolve("output");
         // For the nodes' users.
         Path nodes = Files.createDirectory(folder.resolve("nodes"));
@@ -45,8 +49,9 @@ class OneWayCutIT {
         List<String> command = new ArrayList<>(IN_A_NETWORK_OF_ITS_OWN);
         command.addAll(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-ea",
                 "-Dspillway.lib=" + System.getProperty("spillway.lib", "../appliance/target/spillway/lib"), "-cp",
-                System.getProperty("java.class.path"), OneWayCut.class.getName(),
+                System.getProperty("java.class.path"), main.getName(),
                 nodes.toString(), String.valueOf(rounds)));
+        command.addAll(List.of(more));
         Process driver = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         try {
             assertThat(driver.waitFor(20L * rounds, TimeUnit.MINUTES)).as("it ends; it said:%n%s",

@@ -162,6 +162,15 @@ class DemoIT {
     }
 
     @Test
+    @Tag("faults")
+    void threeNodesGrowToSixAndLoseOne() throws Exception {
+        try (Demo demo = Demo.start(folder, "--exit", "--nodes", "6")) {
+            assertThat(demo.end(TOUR)).as(demo.output()).isZero();
+            assertThat(demo.output()).containsPattern("0 \\(root\\) +0 ").containsPattern("[\\d,]+ objects on five nodes, 0 missing, 0 changed");
+        }
+    }
+
+    @Test
     void aFolderOfSomethingElseIsRefused() throws Exception {
         Path foreign = Files.createDirectory(folder.resolve("demo"));
         Files.writeString(foreign.resolve("letter"), "dear");

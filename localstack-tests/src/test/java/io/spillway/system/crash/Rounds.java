@@ -13,7 +13,7 @@ public final class Rounds {
     }
 
     /** That of the system property {@code spillway.seed}, or a new one; printed, so that it can be given again. */
-    static long seed(String fault) {
+    public static long seed(String fault) {
         long seed = Long.getLong("spillway.seed", System.nanoTime());
         System.out.println(fault + ": -Dspillway.seed=" + seed);
         return seed;

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.node.TestNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,0 +1,149 @@
+package io.spillway.demo;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.ClusterAnswer;
+import io.spillway.admin.ClusterAnswer.NodeAnswer;
+import io.spillway.admin.ClusterAnswer.RepairAnswer;
+import io.spillway.demo.ApplianceChild.Launch;
+import io.spillway.demo.Children.ChildProcess;
+import io.spillway.demo.ObjectDoor.StoredObject;
+
+/** The nodes of a tour, and the steps that the tours of clusters share. */
+abstract class ClusterTour implements AutoCloseable {
+    static final int S3_PORT = 9320;
+    static final long POLL_MILLIS = 200;
+    static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    final Narration narration;
+    final CommandText commands;
+    final DemoFolder folder;
+    final Children children;
+    final List<ApplianceChild> nodes = new ArrayList<>();
+    /** Where each node listens to the others. */
+    final List<String> addresses = new ArrayList<>();
+    final Queue<StoredObject> acknowledged = new ConcurrentLinkedQueue<>();
+
+    ClusterTour(Narration narration, CommandText commands, DemoFolder folder, Children children) {
+        this.narration = narration;
+        this.commands = commands;
+        this.folder = folder;
+        this.children = children;
+    }
+
+    abstract void give(SourceFiles files) throws Exception;
+
+    ApplianceChild start(List<Object> more) throws Exception {
+        int number = nodes.size() + 1;
+        String address = "127.0.0.1:" + freePorts();
+        List<Object> words = new ArrayList<>(List.of("--set", "cluster.address=" + address));
+        words.addAll(more);
+        Launch launch = Launch.at(S3_PORT + 10 * (number - 1), folder.node(number), folder.nodeLog(number),
+                folder.node(1).resolve("credentials")).with(words);
+        narration.command(commands.spillway(launch.arguments().toArray()));
+        ApplianceChild node = ApplianceChild.start(children, launch);
+        nodes.add(node);
+        addresses.add(address);
+        return node;
+    }
+
+    private static int freePorts() throws IOException {
+        while (true) {
+            try (ServerSocket one = new ServerSocket(0); ServerSocket _ = new ServerSocket(one.getLocalPort() + 1)) {
+                return one.getLocalPort();
+            } catch (IOException | IllegalArgumentException _) {
+                // Another pair, then.
+            }
+        }
+    }
+
+    void join(String... how) throws Exception {
+        narration.command(commands.spillway(words(how)));
+        String token = nodes.getFirst().administration()
+                .inviteNode(how.length > 1 ? Map.of("replaces", how[1]) : Map.of());
+        ApplianceChild _ = start(List.of("--join", token));
+    }
+
+    Object[] words(String... how) {
+        List<Object> words = new ArrayList<>(List.of("cluster"));
+        words.addAll(List.of(how));
+        words.addAll(List.of("--data", folder.node(1)));
+        return words.toArray();
+    }
+
+    /** Waits until every object is on two nodes. */
+    RepairAnswer awaitCopies(Instant since) throws Exception {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            ClusterAnswer cluster = nodes.getFirst().administration().cluster();
+            RepairAnswer repair = cluster.repair();
+            if (repair != null && !repair.running() && repair.single() == 0 && repair.waiting() == 0
+                    && !Instant.parse(repair.time()).isBefore(since.minusSeconds(1))) {
+                return repair;
+            }
+            if (System.nanoTime() - end > 0) {
+                throw new DemoException("not every object is on two nodes after " + PATIENCE + ": " + cluster);
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    String nodeAt(String address) throws UnreachableException, RefusedException, DemoException {
+        return nodes.getFirst().administration().cluster().nodes().stream()
+                .filter(node -> node.address().equals(address)).map(NodeAnswer::node).findFirst()
+                .orElseThrow(() -> new DemoException("no node is at " + address));
+    }
+
+    boolean compare(String howMany) throws Exception {
+        for (int number : running()) {
+            List<ReadBack.Difference> differences;
+            try (Narration.Count count = narration.count("Reading objects at node " + number, acknowledged.size())) {
+                differences = new ReadBack(nodes.get(number - 1).s3()).differences(acknowledged, _ -> count.step());
+            }
+            if (!differences.isEmpty()) {
+                throw new DemoException("node " + number + " lacks or has changed " + differences.size()
+                        + " objects: " + differences.stream().limit(5).toList());
+            }
+        }
+        narration.line("%,d objects on %s nodes, 0 missing, 0 changed".formatted(acknowledged.size(), howMany));
+        return true;
+    }
+
+    /** The node that the demo stays with. */
+    ChildProcess first() {
+        return nodes.getFirst().process();
+    }
+
+    /** Closes the clients; the nodes go on. */
+    @Override
+    public void close() {
+        nodes.forEach(ApplianceChild::close);
+    }
+
+    private List<Integer> running() {
+        return IntStream.rangeClosed(1, nodes.size()).filter(number -> nodes.get(number - 1).process().process().isAlive())
+                .boxed().toList();
+    }
+
+    /** The last words before the demo only stays up. */
+    void sayWhatToTry() throws DemoException, InterruptedException {
+        narration.line("\neach node takes every request\n\n        dashboard and S3");
+        for (int number : running()) {
+            narration.line("node %d  %s   %s".formatted(number, nodes.get(number - 1).pages(), nodes.get(number - 1).s3Address()));
+        }
+        narration.command(commands.spillway(words("status")));
+        narration.line("\nThey stay up until Ctrl-C.");
+    }
+}

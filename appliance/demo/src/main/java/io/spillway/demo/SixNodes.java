@@ -1,0 +1,113 @@
+package io.spillway.demo;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.spillway.admin.ClusterAnswer.RepairAnswer;
+import io.spillway.admin.GroupsAnswer;
+import io.spillway.appliance.text.TextTable;
+import io.spillway.demo.SourceFiles.SourceFile;
+
+/** Three nodes grow to six and lose one, while a client writes. Every acknowledged object is then compared on every node. */
+final class SixNodes extends ClusterTour {
+    private static final int NODES = 6;
+    private static final int OBJECTS = 240;
+    private static final long BYTES = 16L << 20;
+    /** Leaves the machine time to start six servers. */
+    private static final Duration BETWEEN_WRITES = Duration.ofMillis(100);
+
+    private final List<String> buckets = IntStream.rangeClosed(1, NODES).mapToObj(number -> "demo-" + number).toList();
+    private final AtomicLong longestWait = new AtomicLong();
+    private volatile boolean stopped;
+
+    SixNodes(Narration narration, CommandText commands, DemoFolder folder, Children children) {
+        super(narration, commands, folder, children);
+    }
+
+    @Override
+    void give(SourceFiles files) throws Exception {
+        List<SourceFile> batch = files.batch(OBJECTS, BYTES);
+        narration.step("Start three nodes, and put files into six buckets", () -> {
+            S3Door s3 = start(List.of()).s3();
+            join("invite");
+            join("invite");
+            for (int i = 0; i < NODES; i++) {
+                acknowledged.addAll(s3.putAll(buckets.get(i), batch.subList(batch.size() * i / NODES, batch.size() * (i + 1) / NODES), narration));
+            }
+            showGroups(1);
+        });
+        S3Door door = nodes.getFirst().s3();
+        FutureTask<Integer> load = new FutureTask<>(() -> write(door, batch));
+        Thread.startVirtualThread(load);
+        try {
+            narration.step("Add three nodes while a client writes", this::grow);
+            narration.step("Spread the buckets' metadata over the new groups", this::rebalance);
+            narration.step("Lose node 3 for good", this::lose);
+        } finally {
+            stopped = true;
+        }
+        narration.line("the client wrote %,d objects meanwhile, and none failed".formatted(load.get()));
+        narration.step("Read every object on every node", () -> compare("five"));
+    }
+
+    private int write(S3Door door, List<SourceFile> batch) throws DemoException, InterruptedException {
+        int count = 0;
+        for (; !stopped; count++) {
+            long begun = System.nanoTime();
+            acknowledged.add(door.put(buckets.get(count % NODES), batch.get(count % batch.size()).under("load-" + count + "/")));
+            longestWait.accumulateAndGet(System.nanoTime() - begun, Math::max);
+            Thread.sleep(BETWEEN_WRITES);
+        }
+        return count;
+    }
+
+    private void grow() throws Exception {
+        while (nodes.size() < NODES) {
+            join("invite");
+        }
+        showGroups(NODES + 1);
+    }
+
+    private void rebalance() throws Exception {
+        narration.command(commands.spillway(words("rebalance", "--wait")));
+        nodes.getFirst().administration().rebalance();
+        showGroups(NODES + 1);
+    }
+
+    private void lose() throws Exception {
+        RepairAnswer _ = awaitCopies(Instant.now());
+        String lost = nodeAt(addresses.get(2));
+        narration.command("kill -9 " + nodes.get(2).process().process().pid());
+        nodes.get(2).kill();
+        narration.command(commands.spillway(words("remove", lost)));
+        nodes.getFirst().administration().removeNode(lost);
+        showGroups(NODES + 1);
+        narration.line("%,d chunks were rebuilt".formatted(awaitCopies(Instant.now()).made()));
+    }
+
+    /** Waits until there are so many groups, and all are at rest. */
+    private void showGroups(int count) throws Exception {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        GroupsAnswer answer = nodes.getFirst().administration().groups();
+        while (answer.pendingMoves() > 0 || answer.groups().stream().filter(group -> group.state().equals("healthy")).count() < count) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new DemoException("the groups are not healthy after " + PATIENCE + ": " + answer);
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            answer = nodes.getFirst().administration().groups();
+        }
+        TextTable table = new TextTable("GROUP", "BUCKETS", "NODES");
+        answer.groups().forEach(group -> table.add(group.group() == 0 ? "0 (root)" : group.group(), group.buckets(), group.members().stream()
+                .map(member -> Integer.toString(addresses.indexOf(member.address()) + 1)).sorted().collect(Collectors.joining(" "))));
+        narration.line(table.toString());
+        if (longestWait.get() > 0) {
+            narration.line("the slowest PUT took %.1f s".formatted(longestWait.getAndSet(0) / 1e9));
+        }
+    }
+}
