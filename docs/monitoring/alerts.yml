@@ -14,6 +14,12 @@ groups:
         labels: { severity: page }
         annotations:
           summary: The metadata store of {{ $labels.instance }} does not answer, so no object can be read or written
+      - alert: SpillwayGroupWithoutQuorum
+        expr: spillway_groups_tolerance < 0 and spillway_groups > 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: A metadata group has no quorum as seen from {{ $labels.instance }}; run spillway cluster groups
       - alert: SpillwayDirectoryDiskFull
         expr: spillway_directory_free_bytes < 2e9
         for: 5m

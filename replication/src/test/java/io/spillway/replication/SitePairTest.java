@@ -496,6 +496,7 @@ class SitePairTest extends TwoSites {
         a.create(BUCKET);
         a.pairWith(b, "*");
         awaitEqual(a, b, BUCKET);
+        await("a knows that b has it", () -> a.pair().status().orElseThrow().alone().isEmpty());
         b.cutOff();
         await("a has noticed", () -> !problem(a).isEmpty());
         a.skip(Duration.ofMinutes(1));

@@ -47,8 +47,8 @@ final class Keys {
     static final Key<DataSize> METACHUNK_SIZE = new Key<>("metachunk.size", SINGLE, ValueType.SIZE, "64MiB",
             "Objects are cut into slices of this size, a multiple of 64KiB up to 64MiB.");
     static final Key<DataSize> INLINE_MAX = new Key<>("store.inline-max", SINGLE, ValueType.SIZE, "8KiB",
-            "Objects up to this size are stored inline with the metadata, on every node, unless their"
-                    + " storage policy needs more copies than there are nodes; 0B to 16KiB.");
+            "Objects up to this size are stored inline with the metadata, unless their"
+                    + " storage policy needs more copies than the metadata has; 0B to 16KiB.");
     static final Key<Duration> IDLE_UPLOADS = new Key<>("store.idle-uploads", SINGLE, ValueType.DURATION, "7d",
             "A multipart upload that receives no part for this long is aborted, and its parts are deleted; at least 1d.");
     static final Key<Integer> KEPT_CHANGES = new Key<>("store.kept-changes", SINGLE,

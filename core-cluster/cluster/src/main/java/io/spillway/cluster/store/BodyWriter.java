@@ -24,6 +24,7 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.cluster.encryption.BodyKey;
 import io.spillway.cluster.encryption.KeyStream;
 import io.spillway.cluster.placement.StoragePolicies;
@@ -159,13 +160,12 @@ final class BodyWriter {
 
     /**
      * Whether these first bytes, which are all if they do not fill the buffer, go into the directory. That has one copy on
-     * each node; who asked for more copies gets chunk files, and so does who comes when the directory has no room. Parts are
+     * each member of a group; who asked for more copies gets chunk files, and so does who comes when the directory has no room. Parts are
      * of large objects, but for an upload's last.
      */
     private boolean isInline(Order order, int bytes) {
         return bytes <= node.settings().inlineBytes() && order.part() == 0
-                && order.policy().policy().asCopies(node.conscience().nodes()).security().volumes() <= node.conscience()
-                        .nodes()
+                && order.policy().policy().asCopies(node.conscience().nodes()).security().volumes() <= Math.min(node.conscience().nodes(), GroupPlanner.GROUP_SIZE)
                 && node.inlineRoom().getAsBoolean();
     }
 

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
@@ -233,5 +235,17 @@ class PlacementTest {
         assertThat(
                 placement.arrange(StoragePolicy.parse("erasure(2+1) on disk"), List.of(), List.of(), Set.of()).fresh())
                 .isEmpty();
+    }
+
+    @Test
+    void amongThousandsOfVolumesWritesSpreadAndFindTheLastFreeOnes() throws Exception {
+        Placement spacious = over(Stream.generate(() -> new StatusOnlyVolume(100, 50)).limit(3000).toArray(StatusOnlyVolume[]::new));
+        Set<ChunkVolume> chosen = new HashSet<>();
+        for (int i = 0; i < 200; i++) {
+            chosen.addAll(spacious.place(TWO, Set.of()));
+        }
+        assertThat(chosen).hasSizeGreaterThan(350);
+        assertThat(over(Stream.concat(Stream.generate(() -> new StatusOnlyVolume(100, 0)).limit(3000), Stream.of(empty, fuller))
+                .toArray(StatusOnlyVolume[]::new)).place(TWO, Set.of())).containsExactlyInAnyOrder(empty, fuller);
     }
 }

@@ -65,12 +65,21 @@ final class GroupService implements NodeCall.Service, NodeCalls {
         int id = call.parameter("group").map(Integer::parseInt).orElse(GroupMap.ROOT);
         try {
             switch (call.path()) {
-                case NODE -> call.answer(200, RemoteCalls.serve(NodeCalls.class, this, call.body().readNBytes(LARGEST)));
-                case LEADER, WORK, READ, SCAN -> call.answer(200, serveAsLeader(call, call.body().readNBytes(LARGEST), replica(id)));
+                case NODE -> answer(call, request -> RemoteCalls.serve(NodeCalls.class, this, request));
+                case LEADER, WORK, READ, SCAN -> answer(call, request -> serveAsLeader(call, request, replica(id)));
                 default -> new DirectoryService(replica(id), containers, groups).serve(call);
             }
         } catch (UncheckedIOException e) {
             throw e.getCause() instanceof RefusedCall refused ? refused : new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void answer(NodeCall call, RemoteCalls.Transport handler) throws RefusedCall {
+        try {
+            call.answer(200, handler.send(call.body().readNBytes(LARGEST)));
+        } catch (IOException e) {
+            // A caller that has timed out and hung up is not worth a warning.
+            throw e instanceof RefusedCall refused ? refused : new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
         }
     }
 

@@ -243,6 +243,11 @@ final class RaftMember implements AutoCloseable {
         }
     }
 
+    /** Ratis closes a member that its group has removed. */
+    boolean hasLeft() throws IOException {
+        return membership instanceof Membership.Member && division().getInfo().getLifeCycleState().isClosingOrClosed();
+    }
+
     /** Whether it writes entries now. */
     boolean leads() {
         try {

@@ -209,9 +209,9 @@ public final class ReplicatedLog implements AutoCloseable {
     public synchronized void durableUpTo(LogPosition position) throws IOException {
         RaftMember running = member;
         running.machine().publishDurable(position);
-        if (!running.machine().keepBehind(
+        if (running.hasLeft() || !running.machine().keepBehind(
                 retention.purgeable(running.machine().durable().index(), peers(), running.bytes(), mayGrow()))) {
-            // Ratis would leave the request unanswered until its timeout.
+            // Ratis would refuse the request, or leave it unanswered until its timeout.
             return;
         }
         RaftClientReply reply = running.server()

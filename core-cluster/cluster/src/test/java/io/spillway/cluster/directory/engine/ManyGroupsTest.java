@@ -196,6 +196,7 @@ class ManyGroupsTest {
         assertThat(atStorage.failures).isEmpty();
         await("one file on each of three nodes", () -> files(old).size() == 3);
         awaitEqualReplicas(1);
+        assertThat(queries(storage.engine(), old)).isEqualTo(queries(leaderOf(1).engine(), old));
 
         nodes.named("c").engine().deleteContainer(fresh.getFirst()).applied();
         ContainerRef again = bucket(nodes.named("c"), "new-0");
@@ -244,6 +245,16 @@ class ManyGroupsTest {
         writer.verify(storage);
         await("one file on each of three nodes", () -> files(bucket).size() == 3);
         awaitEqualReplicas(groups().groupOf(bucket));
+    }
+
+    /** Walks and scans, whose state travels with each call. */
+    private static List<Object> queries(DirectoryEngine engine, ContainerRef bucket) throws ObjectStoreException {
+        var outlines = engine.candidates().outlines(bucket).getFirst();
+        var retained = engine.remoteObjects().retained(bucket);
+        var copies = engine.copies(bucket, "", -1, 5);
+        return List.of(outlines.next(), outlines.next(), retained.next(), retained.next(), retained.next(), retained.next(), copies,
+                engine.keyOf(bucket, copies.getFirst().owner()), engine.recount(bucket), engine.quota(bucket), engine.usage(bucket),
+                engine.expiry().aside(bucket), engine.remoteObjects().unreadable(bucket, Optional.empty()));
     }
 
     private Node leaderOf(int group) throws Exception {
