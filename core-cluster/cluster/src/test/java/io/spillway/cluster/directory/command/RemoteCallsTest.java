@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.container.ContainerReads;
 import org.junit.jupiter.api.Test;
 
