@@ -17,7 +17,9 @@ import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.RunFile;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** How a command finds the appliance that it speaks to. */
 final class ApplianceOptions {
@@ -39,6 +41,9 @@ final class ApplianceOptions {
     @Option(names = "--namespace", paramLabel = "NAME", defaultValue = "${env:SPILLWAY_NAMESPACE:-default}", converter = NamespaceConverter.class, description = "The namespace (default: SPILLWAY_NAMESPACE, or default).")
     private NamespaceName namespace = NamespaceName.DEFAULT;
 
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec = CommandSpec.create();
+
     static final class NamespaceConverter implements CommandLine.ITypeConverter<NamespaceName> {
         @Override
         public NamespaceName convert(String name) {
@@ -57,6 +62,10 @@ final class ApplianceOptions {
                 : RunFile.read(data).flatMap(RunFile::certificate);
         AdminClient client = AdminClient.at(address, token(), trusted).in(namespace);
         if (!namespace.isDefault()) {
+            if (!spec.commandLine().getParseResult().hasMatchedOption("--json")) {
+                // Pasted without the option, a suggested command would act on the default namespace.
+                spec.commandLine().getErr().format("In namespace %1$s; any suggested command also needs --namespace %1$s.%n", namespace).flush();
+            }
             try {
                 // An earlier release would ignore the option, and act on its only namespace.
                 client.execute(NamespaceCalls.list());

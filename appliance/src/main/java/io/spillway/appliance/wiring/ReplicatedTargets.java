@@ -52,7 +52,7 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
 
     @Override
     public void takeKeys(String keys, Set<AccountName> shared) throws IOException {
-        accountKeys.takeOver(keys, shared);
+        accountKeys.takeOver(namespace, keys, shared);
     }
 
     @Override

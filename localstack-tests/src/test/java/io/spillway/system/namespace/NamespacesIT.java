@@ -163,7 +163,7 @@ class NamespacesIT {
         assertThat(main.cli().refused("account remove --yes brief~one")).contains("--namespace");
         brief.done("account remove --yes one");
         main.cli().done("namespace remove brief");
-        assertThat(brief.refused("key create --account one")).contains("no namespace");
+        assertThat(brief.refused("key create --account one")).contains("no namespace", "--namespace brief");
     }
 
     @Test
@@ -234,6 +234,7 @@ class NamespacesIT {
                 assertThat(lab.get(second, "old")).isEqualTo(lab.region().repeat(20_000));
                 assertThat(main.get(second, "old")).isEqualTo(tenant.equals(lab) ? "InvalidAccessKeyId" : main.region().repeat(20_000));
                 assertThat(Tenant.cli(restored, "lab").done("policy list")).contains("lab~archive");
+                assertThat(curl(second.admin() + "/metrics")).contains("spillway_namespace_buckets{namespace=\"lab\"} 1");
             }
         }
     }
