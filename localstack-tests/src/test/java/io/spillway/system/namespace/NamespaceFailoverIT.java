@@ -67,7 +67,7 @@ class NamespaceFailoverIT {
             local.createBucket(b, BUCKET);
 
             labThere.done("site promote --yes");
-            assertPrimary(lab, b, a, "switched");
+            assertPrimary(lab, b, a, "encrypted");
             assertPrimary(main, a, b, "switched");
             assertThat(curl(a.admin() + "/health/primary")).endsWith("200");
             assertThat(curl(a.admin() + "/health/primary?namespace=lab")).endsWith("503");

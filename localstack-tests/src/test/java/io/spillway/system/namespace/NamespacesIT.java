@@ -1,5 +1,7 @@
 package io.spillway.system.namespace;
 
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
+import software.amazon.awssdk.services.s3.model.Transition;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -192,6 +194,32 @@ class NamespacesIT {
             assertThat(main.cli().json("function list")).isEmpty();
         } finally {
             hook.stop(0);
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void lifecyclesStorageClassesRecallsAndAccessLogsStayInIt() throws Exception {
+        main.cli().done("namespace create third");
+        Tenant third = Tenant.create(folder.resolve("data"), "third", main.region());
+        third.createBucket(node, BUCKET);
+        third.cli().done("target add deep --type directory --encryption off --class STANDARD_IA --accounts research --path", folder.resolve("deep"));
+        try (S3Client s3 = third.s3(node)) {
+            s3.putBucketPolicy(put -> put.bucket(BUCKET).policy("""
+                    {"Statement":[{"Effect":"Allow","Principal":{"Service":"logging.s3.amazonaws.com"},
+                    "Action":"s3:PutObject","Resource":"arn:aws:s3:::photos/log/*"}]}"""));
+            s3.putBucketLogging(put -> put.bucket(BUCKET).bucketLoggingStatus(
+                    status -> status.loggingEnabled(logging -> logging.targetBucket(BUCKET).targetPrefix("log/"))));
+            assertThat(third.put(node, "old", "x".repeat(200_000))).isEqualTo(200);
+            s3.putBucketLifecycleConfiguration(put -> put.bucket(BUCKET).lifecycleConfiguration(all -> all.rules(LifecycleRule.builder()
+                    .status("Enabled").filter(filter -> filter.prefix("old"))
+                    .transitions(Transition.builder().days(30).storageClass("STANDARD_IA").build()).build())));
+            third.cli().done("policy run s3-lifecycle --wait --at", Instant.now().plus(Duration.ofDays(32)));
+            Poll.awaitThat("the transition", SOON,
+                    () -> "STANDARD_IA".equals(s3.headObject(head -> head.bucket(BUCKET).key("old")).storageClassAsString()));
+            third.cli().done("recall photos/old --wait");
+            Poll.awaitThat("an access log", SOON, () -> s3.listObjectsV2(list -> list.bucket(BUCKET).prefix("log/")).contents()
+                    .stream().anyMatch(log -> third.get(node, log.key()).startsWith("third~research photos ")));
         }
     }
 

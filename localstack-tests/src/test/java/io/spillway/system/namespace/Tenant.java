@@ -42,10 +42,11 @@ record Tenant(CommandLine cli, String region, String keyId, String secret) {
         }
     }
 
-    /** Returns the HTTP status. */
+    /** Returns the HTTP status. A key that begins with "encrypted" gets server-side encryption. */
     int put(ApplianceProcess node, String key, String text) {
         try (S3Client s3 = s3(node)) {
-            return s3.putObject(put -> put.bucket(BUCKET).key(key), RequestBody.fromString(text)).sdkHttpResponse().statusCode();
+            return s3.putObject(put -> put.bucket(BUCKET).key(key)
+                    .serverSideEncryption(key.startsWith("encrypted") ? "AES256" : null), RequestBody.fromString(text)).sdkHttpResponse().statusCode();
         } catch (S3Exception e) {
             return e.statusCode();
         }

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.cluster.directory.SealedSecret;
