@@ -145,7 +145,7 @@ class GroupController {
     }
 
     private ContainerRef find(String bucket) throws ObjectStoreException {
-        ContainerName name = Parameter.read(ContainerName::new, bucket);
+        ContainerName name = RequestNamespace.bucket(bucket);
         return nodes.cluster().directory().findContainer(name).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name)).ref();
     }
 
