@@ -154,7 +154,7 @@ public final class WebhookDelivery implements AutoCloseable {
         this.webhook = webhook;
         this.region = region;
         this.directory = directory;
-        this.log = directory.changeLog();
+        this.log = directory.led().changeLog();
         this.listener = listener;
         this.timeouts = timeouts;
         this.client = new WebhookClient(webhook, AT_ONCE, WebhookClient.ANSWER);
@@ -188,7 +188,7 @@ public final class WebhookDelivery implements AutoCloseable {
         try {
             while (!stop.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
-                    pause = directory.leads() && new Round().serveAll() ? Duration.ZERO : LOOK_EVERY;
+                    pause = (directory.leads() || directory.groups().isSpread()) && new Round().serveAll() ? Duration.ZERO : LOOK_EVERY;
                 } catch (ObjectStoreException | RuntimeException e) {
                     LOG.warn("delivery to webhook {} failed; retrying", webhook.name(), e);
                     pause = timeouts.longest;

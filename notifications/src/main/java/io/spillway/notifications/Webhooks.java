@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -19,6 +20,7 @@ import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
@@ -44,6 +46,7 @@ public final class Webhooks implements AutoCloseable {
     private final AlarmBook alarms;
     private final String region;
     private final Clock clock;
+    private final Peers.Service<WebhookCalls> others;
     private final Map<String, WebhookDelivery> deliveries = new HashMap<>();
     /** What each has answered since it last took an event. */
     private final Map<String, Failures> failures = new ConcurrentHashMap<>();
@@ -53,6 +56,14 @@ public final class Webhooks implements AutoCloseable {
     private final PeriodicTask watch;
 
     private record Failures(int count, String reason) {}
+
+    record Progress(long delivered, long waitingSeconds, Optional<String> problem) {}
+
+    interface WebhookCalls {
+        Map<String, Progress> progress();
+
+        boolean clearAlarms(String webhook);
+    }
 
     /**
      * How a webhook does.
@@ -64,8 +75,7 @@ public final class Webhooks implements AutoCloseable {
     public record Standing(Webhook webhook, long delivered, long waitingSeconds, Optional<String> problem) {}
 
     /** Begins to tell all webhooks. */
-    public Webhooks(SealedWebhooks records, DirectoryEngine directory, AlarmBook alarms, String region,
-            Clock clock) {
+    public Webhooks(SealedWebhooks records, DirectoryEngine directory, AlarmBook alarms, String region, Peers peers, Clock clock) {
         this.records = records;
         this.directory = directory;
         this.alarms = alarms;
@@ -77,6 +87,19 @@ public final class Webhooks implements AutoCloseable {
                     .ifPresent(event -> new Told().raise(webhook, event));
             begin(webhook);
         }
+        this.others = peers.register(WebhookCalls.class, new WebhookCalls() {
+            @Override
+            public Map<String, Progress> progress() {
+                return list().stream().collect(Collectors.toMap(own -> own.webhook.name(),
+                        own -> new Progress(own.delivered, own.waitingSeconds, own.problem)));
+            }
+
+            @Override
+            public boolean clearAlarms(String webhook) {
+                new Told().clear(webhook);
+                return true;
+            }
+        });
         this.watch = PeriodicTask.of("webhook-reload", LOOK_EVERY, this::takeOver).start();
     }
 
@@ -108,6 +131,17 @@ public final class Webhooks implements AutoCloseable {
     /** All of them, by name. */
     public synchronized List<Standing> list() {
         return records.list().stream().map(this::standing).toList();
+    }
+
+    /** As {@link #list}, with the deliveries of all nodes that answer. */
+    public List<Standing> listInCluster() {
+        List<Standing> all = new ArrayList<>(list());
+        for (Map<String, Progress> node : others.atOthers(WebhookCalls::progress)) {
+            all.replaceAll(sum -> Optional.ofNullable(node.get(sum.webhook.name()))
+                    .map(more -> new Standing(sum.webhook, sum.delivered + more.delivered,
+                            Math.max(sum.waitingSeconds, more.waitingSeconds), sum.problem.or(more::problem))).orElse(sum));
+        }
+        return all;
     }
 
     private Standing standing(Webhook webhook) {
@@ -178,6 +212,7 @@ public final class Webhooks implements AutoCloseable {
         try (WebhookClient client = new WebhookClient(require(name), 1, WebhookClient.ANSWER)) {
             client.post(EventMessage.test(clock.instant()));
             new Told().clear(name);
+            List<Boolean> _ = others.atOthers(node -> node.clearAlarms(name));
         } catch (IOException e) {
             throw new WebhookException("webhook " + name + " does not take events: " + e.getMessage());
         }

@@ -74,7 +74,7 @@ public class StatusController {
     StatusAnswer status() throws ObjectStoreException {
         ClusterStatus status = view.status();
         Optional<TierStatistics.Count> count = census.latest();
-        Map<String, Moves> today = moves.today();
+        Map<String, Moves> today = moves.todayInCluster();
         List<Alarm> alarms = new ActiveAlarms(engine, targets, keys, clock).list(status, count);
         long lost = count.map(TierStatistics.Count::lostBytes).orElse(0L);
         long away = count.stream().flatMap(counted -> counted.targets().entrySet().stream())

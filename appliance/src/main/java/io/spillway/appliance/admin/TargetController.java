@@ -160,8 +160,9 @@ public class TargetController {
     }
 
     private TargetAnswer answer(Described target, Optional<String> recoveryKey) {
-        CloudUsage usage = target.use().map(OpenTargets.Use::calls).orElse(new CloudUsage(Map.of()));
-        Compression.Sent sent = target.use().map(OpenTargets.Use::sent).orElse(new Compression.Sent(0, 0));
+        Optional<OpenTargets.Use> use = targets.useInCluster(target.record().name());
+        CloudUsage usage = use.map(OpenTargets.Use::calls).orElse(new CloudUsage(Map.of()));
+        Compression.Sent sent = use.map(OpenTargets.Use::sent).orElse(new Compression.Sent(0, 0));
         String subject = "target " + target.record().name();
         Optional<String> alarm = engine.alarms().stream().filter(one -> one.subject().equals(subject))
                 .map(Alarm::message).findFirst();

@@ -43,7 +43,7 @@ public class WebhookController {
     @Get
     @Needs(Role.VIEWER)
     List<WebhookAnswer> list() {
-        return webhooks.list().stream()
+        return webhooks.listInCluster().stream()
                 .filter(standing -> RequestNamespace.contains(standing.webhook().name())).map(WebhookController::answer).toList();
     }
 

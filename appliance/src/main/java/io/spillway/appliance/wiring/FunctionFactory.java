@@ -22,6 +22,8 @@ import jakarta.inject.Singleton;
 /** Assembles the registry and the runtime of functions. */
 @Factory
 final class FunctionFactory {
+    private static final String RUNS = "/function-runs";
+
     private final Clock clock;
 
     FunctionFactory(Clock clock) {
@@ -42,8 +44,8 @@ final class FunctionFactory {
 
     @Singleton
     RunHistory history(FunctionCatalog catalog, ClusterMembership membership) {
-        var history = new RunHistory(catalog, membership.self().toString(), membership::collectFunctionRuns, clock);
-        membership.functionRunsReportedBy(history::report);
+        var history = new RunHistory(catalog, membership.self().toString(), query -> membership.routes().collect(RUNS, query), clock);
+        membership.routes().registerText(RUNS, history::report);
         return history;
     }
 

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.functions.api.Deployments;
@@ -31,22 +32,24 @@ import jakarta.inject.Singleton;
 /** Assembles the triggers of functions, and their dispatch over the nodes. */
 @Factory
 final class FunctionTriggerFactory {
+    private static final String INVOKE = "/function-invocations";
+
     @Singleton
     FunctionTriggers triggers(Deployments deployments, Invoker invoker, ClusterNode cluster,
             ClusterMembership membership, AlarmBook alarms,
             Clock clock, ShutdownStack shutdown) {
         DirectoryEngine directory = cluster.directory();
-        var site = new Site(cluster, alarms);
+        var site = new Site(cluster, membership.peers(), alarms);
         var dispatcher = new Dispatcher(new ClusterNodes(cluster, membership), site, deployments, invoker);
         var triggers = shutdown.add("function triggers", new FunctionTriggers(deployments,
                 new FunctionTriggers.Ports(site, directory.changeLog(), directory.candidates(), directory.texts(),
                         dispatcher, clock)));
-        membership.functionsInvokedBy(dispatcher::serve);
+        membership.routes().register(INVOKE, dispatcher::serve);
         membership.onHeartbeat(triggers::wake);
         return triggers;
     }
 
-    record Site(ClusterNode cluster, AlarmBook alarms) implements TriggerSite {
+    record Site(ClusterNode cluster, Peers peers, AlarmBook alarms) implements TriggerSite {
         @Override
         public boolean isLeader() {
             return cluster.directory().leads();
@@ -71,6 +74,16 @@ final class FunctionTriggerFactory {
         public Optional<TriggerSite.Bucket> bucket(ContainerName name) {
             return cluster.directory().findContainer(name)
                     .map(found -> new TriggerSite.Bucket(found.ref(), found.account(), name, found.created()));
+        }
+
+        @Override
+        public String leaderOf(String bucket) {
+            try {
+                Optional<TriggerSite.Bucket> found = peers.isSpread() && !bucket.isEmpty() ? bucket(new ContainerName(bucket)) : Optional.empty();
+                return found.isEmpty() ? "" : cluster.directory().groups().leaderOf(peers.groupOf(found.get().ref())).toString();
+            } catch (IOException _) {
+                return "";
+            }
         }
 
         @Override
@@ -118,7 +131,7 @@ final class FunctionTriggerFactory {
 
         @Override
         public byte[] call(NodeId node, byte[] request, Duration timeout) throws IOException {
-            return membership.invokeFunction(node, request, timeout);
+            return membership.routes().call(node, INVOKE, request, timeout);
         }
     }
 }

@@ -1,22 +1,39 @@
 package io.spillway.appliance.wiring;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.tier.journal.BucketEpochs;
 import io.spillway.tier.schedule.Leadership;
 
 /** Lets tiering run on the leader only, under a new epoch for each term. */
 final class LeaderTerm implements Leadership {
+    /** Forgetting an epoch only costs another draw. */
+    private static final int MAX_EPOCHS = 10_000;
+
+    private final Map<Tenure, Epoch> epochs = new HashMap<>();
+    private final Peers peers;
     private final DirectoryEngine directory;
     private final NodeId node;
     private long term;
     private Epoch epoch;
 
-    LeaderTerm(DirectoryEngine directory, NodeId node) throws IOException {
+    /** Buckets that never moved share their group's tenure. One that moved may come from a leader with a higher epoch. */
+    private record Tenure(int group, long term, Optional<ContainerRef> moved, long moves) {}
+
+    LeaderTerm(DirectoryEngine directory, NodeId node, Peers peers) throws IOException {
+        this.peers = peers;
         this.directory = directory;
         this.node = node;
         this.term = directory.term();
@@ -43,8 +60,54 @@ final class LeaderTerm implements Leadership {
     }
 
     @Override
+    public Epoch epoch(ContainerRef bucket) throws ObjectStoreException {
+        if (!peers.isSpread()) {
+            return epoch();
+        }
+        Tenure tenure = tenure(bucket);
+        try {
+            Epoch drawn = drawOnce(tenure);
+            if (!tenure(bucket).equals(tenure)) {
+                throw BucketEpochs.deposed();
+            }
+            return drawn;
+        } catch (IOException e) {
+            throw new ObjectStoreException.Unavailable("the root group does not answer", Duration.ofSeconds(1), e);
+        }
+    }
+
+    @Override
     public Optional<String> place() {
         return directory.members().stream().filter(member -> GroupMember.nodeOf(member.name()).equals(node))
                 .map(member -> GroupMember.addressOf(member).toString()).findFirst();
+    }
+
+    @Override
+    public Peers peers() {
+        return peers;
+    }
+
+    private synchronized Epoch drawOnce(Tenure tenure) throws IOException {
+        Epoch known = epochs.get(tenure);
+        if (known == null) {
+            if (epochs.size() == MAX_EPOCHS) {
+                epochs.clear();
+            }
+            known = new Epoch(directory.drawTerm(), node);
+            epochs.put(tenure, known);
+        }
+        return known;
+    }
+
+    private Tenure tenure(ContainerRef bucket) throws ObjectStoreException {
+        // The read confirms the leadership with a quorum, and notices a move.
+        Versioning _ = directory.versioning(bucket);
+        int group = peers.groupOf(bucket);
+        Long led = peers.led().get(group);
+        if (led == null) {
+            throw BucketEpochs.deposed();
+        }
+        long moves = directory.groups().movesOf(bucket);
+        return new Tenure(group, led, Optional.of(bucket).filter(_ -> moves > 0), moves);
     }
 }

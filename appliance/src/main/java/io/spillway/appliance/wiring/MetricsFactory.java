@@ -35,6 +35,8 @@ import jakarta.inject.Singleton;
 /** Assembles the Prometheus metrics and the history. */
 @Factory
 final class MetricsFactory {
+    private static final String TRAFFIC = "/traffic";
+
     private final Configuration configuration;
     private final ClusterNode cluster;
     private final Clock clock;
@@ -65,7 +67,7 @@ final class MetricsFactory {
     @Singleton
     Traffic traffic(ClusterMembership membership) {
         var traffic = new Traffic();
-        membership.trafficCountedBy(traffic::collect);
+        membership.routes().registerText(TRAFFIC, _ -> traffic.collect());
         return traffic;
     }
 
@@ -73,7 +75,7 @@ final class MetricsFactory {
     Statistics statistics(ClusterMembership membership, ClusterView view, TierStatistics census, PriceCatalog prices,
             SitePairs pairs) {
         return shutdown.add("statistics", new Statistics(directory.texts(), directory::leads,
-                membership::collectTraffic, view, census, prices, pairs.of(NamespaceName.DEFAULT)::lag, configuration.rpo(), clock));
+                () -> membership.routes().collect(TRAFFIC, ""), view, census, prices, pairs.of(NamespaceName.DEFAULT)::lag, configuration.rpo(), clock));
     }
 
     private Map<String, Path> certificates() {

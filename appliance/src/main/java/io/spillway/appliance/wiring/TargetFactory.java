@@ -8,6 +8,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.membership.ClusterMembership;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.keys.AccountKeys;
@@ -55,9 +56,14 @@ final class TargetFactory {
     }
 
     @Singleton
-    OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys) {
+    OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys, ClusterMembership membership) {
         var budget = shutdown.add("target budgets", new TargetBudget(directory.texts(), identity.node(), clock));
-        return shutdown.add("targets", new OpenTargets(records, providers, identity.cluster(), keys, budget, clock,
+        membership.onHeartbeat(() -> {
+            if (directory.groups().isSpread()) {
+                budget.publish();
+            }
+        });
+        return shutdown.add("targets", new OpenTargets(membership.peers(), records, providers, identity.cluster(), keys, budget, clock,
                 namespace -> directory.site(namespace).map(site -> site.id().value())));
     }
 

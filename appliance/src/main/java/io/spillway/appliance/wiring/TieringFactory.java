@@ -9,9 +9,11 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.membership.ClusterMembership;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.engine.TieringPorts;
@@ -64,27 +66,30 @@ final class TieringFactory {
     }
 
     @Singleton
-    MeteredTransitions transitions() {
+    MeteredTransitions transitions(ClusterMembership membership) {
         return shutdown.add("move counters", new MeteredTransitions(directory.transitions(),
-                configuration.node().data().resolve(MOVED_TODAY), clock));
+                configuration.node().data().resolve(MOVED_TODAY), clock, membership.peers()));
     }
 
     @Singleton
     TieringEngine engine(OpenTargets targets, PolicyRegistry policies, MeteredTransitions transitions,
-            LocalCapacity capacity, SiteCopies copies, BackReferences above) throws IOException {
+            LocalCapacity capacity, SiteCopies copies, BackReferences above, ClusterMembership membership) throws IOException {
         var ports = new TieringPorts(
-                new TieringPorts.Directory(transitions, directory.candidates(), directory.metachunks(),
-                        directory.garbage(), directory.expiry(), directory.remoteObjects(), directory.backups(),
-                        directory.namespaceBackups(), directory.texts(), directory::time, directory.levels()),
+                rows(directory, transitions),
                 new TieringPorts.Store(cluster.reader(above.backgroundReads()), cluster.localChunks(),
                         new LocalPool(capacity::raw, ClusterNode.COLLECT_EVERY), cluster::isInUse),
                 targets, policies, copies,
-                new TieringPorts.Node(identity.cluster(), new LeaderTerm(directory, identity.node()),
-                        configuration.node().data().resolve(SCRATCH)));
+                new TieringPorts.Node(identity.cluster(), new LeaderTerm(directory, identity.node(), membership.peers()),
+                        configuration.node().data().resolve(SCRATCH)), rows(directory.led(), directory.led().transitions()));
         var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
                 new TieringTools(clock, random, Failpoints.NONE)));
         targets.checkKeys(engine.alarmBook());
         return engine;
+    }
+
+    private static TieringPorts.Directory rows(DirectoryEngine view, Transitions transitions) {
+        return new TieringPorts.Directory(transitions, view.candidates(), view.metachunks(), view.garbage(), view.expiry(),
+                view.remoteObjects(), view.backups(), view.namespaceBackups(), view.texts(), view::time, view.levels());
     }
 
     @Singleton

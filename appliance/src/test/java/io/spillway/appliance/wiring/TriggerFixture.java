@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.link.RefusedCall;
 import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.Deployments;
@@ -57,7 +58,7 @@ final class TriggerFixture implements Deployments, Dispatcher.Nodes, AutoCloseab
     TriggerFixture(Path folder) throws Exception {
         node = TierOnDisk.open(folder);
         node.createBucket("photos");
-        site = new FunctionTriggerFactory.Site(node.cluster(), alarms);
+        site = new FunctionTriggerFactory.Site(node.cluster(), Peers.NONE, alarms);
         dispatcher = new Dispatcher(this, site, this,
                 (function, invocation, _, _) -> new Outcome(run(function, invocation), "broken", Optional.empty(),
                         List.of(), List.of(), Duration.ZERO, 0, 0, 0));

@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.datadirectory.NodeIdentity;
@@ -49,12 +49,9 @@ import org.slf4j.LoggerFactory;
 public final class ClusterMembership implements AutoCloseable {
     static final String JOIN = "/join";
     private static final String FILES = "/files";
-    private static final String INVOKE = "/function-invocations";
     private static final String CHANGED = "/files/changed";
     private static final String ADMIN = "/administration";
     private static final String SITE = "/site";
-    private static final String TRAFFIC = "/traffic";
-    private static final String RUNS = "/function-runs";
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
     /** It is asked for once an hour. */
@@ -88,8 +85,7 @@ public final class ClusterMembership implements AutoCloseable {
     private volatile AdminRequestHandler administration = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
-    private volatile Supplier<String> traffic = () -> "";
-    private volatile UnaryOperator<String> runs = _ -> "";
+    private final NodeRoutes routes = new NodeRoutes(this);
     private volatile OfSite site = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node starts");
     };
@@ -97,10 +93,7 @@ public final class ClusterMembership implements AutoCloseable {
         throw new RefusedCall(RefusedCall.BUSY, "it is a member that is starting, or that has no cluster.secret-file");
     };
     private volatile Reading newFiles = () -> {};
-    private volatile NodeCall.Service invocations = _ -> {
-        throw new RefusedCall(RefusedCall.BUSY, "this node starts");
-    };
-    private volatile Runnable heartbeat = () -> {};
+    private final List<Runnable> heartbeats = new CopyOnWriteArrayList<>();
     private final Upgrade upgrade;
     private final PeriodicTask watch;
     private long round;
@@ -228,23 +221,19 @@ public final class ClusterMembership implements AutoCloseable {
             call.caller().ifPresent(invitations::confirm);
             switch (call.path()) {
                 case JOIN -> takeIn(call);
-                case INVOKE -> invocations.serve(call);
                 case PeerProtocol.PATH -> admission.serve(call);
                 case FILES -> call.answer(200, files.read());
                 case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
                 case CHANGED -> merge(body(call));
-                case TRAFFIC -> call.answer(200, traffic.get().getBytes(StandardCharsets.UTF_8));
-                case RUNS -> call.answer(200,
-                        runs.apply(new String(body(call), StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8));
                 case SITE -> call.answer(200, answerSite(body(call)));
                 case ADMIN -> call.answer(200,
                         administration.answer(AdminRequestHandler.Request.decode(body(call))).encode());
-                default -> ofNode.serve(call);
+                default -> routes.serve(call, ofNode);
             }
         });
     }
 
-    private static byte[] body(NodeCall call) throws IOException {
+    static byte[] body(NodeCall call) throws IOException {
         byte[] body = call.body().readNBytes(LARGEST_REQUEST + 1);
         if (body.length > LARGEST_REQUEST) {
             throw new RefusedCall(RefusedCall.BAD, "nodes send each other " + LARGEST_REQUEST + " bytes at most");
@@ -429,16 +418,15 @@ public final class ClusterMembership implements AutoCloseable {
 
     /** Runs a brief check every two seconds, for a feature that has no task of its own while it is unused. */
     public void onHeartbeat(Runnable check) {
-        heartbeat = check;
+        heartbeats.add(check);
     }
 
-    public void functionsInvokedBy(UnaryOperator<byte[]> own) {
-        invocations = call -> call.answer(200, own.apply(body(call)));
+    public NodeRoutes routes() {
+        return routes;
     }
 
-    /** Runs a function on another node. A node of format 23 refuses the call. */
-    public byte[] invokeFunction(NodeId node, byte[] request, Duration timeout) throws IOException {
-        return client(GroupMember.addressOf(memberOf(node))).call("POST", INVOKE, request, timeout);
+    public Peers peers() {
+        return new GroupPeers(this);
     }
 
     public void sitesAnsweredBy(OfSite own) {
@@ -458,38 +446,6 @@ public final class ClusterMembership implements AutoCloseable {
     public byte[] askForSite(byte[] call) throws IOException {
         return leader().orElseThrow(() -> new IOException("the cluster has no leader now; try again in a moment"))
                 .call("POST", SITE, call, OTHER_SITE);
-    }
-
-    public void trafficCountedBy(Supplier<String> own) {
-        traffic = own;
-    }
-
-    /** Collects the request counts of this node and of all others that answer. */
-    public List<String> collectTraffic() {
-        return collect(TRAFFIC, "", traffic.get());
-    }
-
-    public void functionRunsReportedBy(UnaryOperator<String> own) {
-        runs = own;
-    }
-
-    /** Collects the recent runs of functions from this node and all others that answer. */
-    public List<String> collectFunctionRuns(String query) {
-        return collect(RUNS, query, runs.apply(query));
-    }
-
-    private List<String> collect(String route, String query, String own) {
-        List<String> answers = new ArrayList<>(List.of(own));
-        for (NodeClient other : isTogether() ? others() : List.<NodeClient>of()) {
-            try {
-                answers.add(new String(other.call("POST", route, query.getBytes(StandardCharsets.UTF_8), LOOK_EVERY),
-                        StandardCharsets.UTF_8));
-            } catch (IOException e) {
-                LOG.debug("{} of {} is not available now", route, other.address(), e);
-            }
-        }
-        answers.removeIf(String::isEmpty);
-        return answers;
     }
 
     private List<NodeClient> others() {
@@ -586,7 +542,7 @@ public final class ClusterMembership implements AutoCloseable {
                 renewCertificate(known.get());
             }
         }
-        heartbeat.run();
+        heartbeats.forEach(Runnable::run);
     }
 
     private void look() {

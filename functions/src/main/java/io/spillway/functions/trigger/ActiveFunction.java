@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ChangeLog.Feed;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -21,6 +22,7 @@ import io.spillway.functions.api.FunctionException;
 import io.spillway.functions.api.FunctionId;
 import io.spillway.functions.api.Trigger;
 import io.spillway.functions.trigger.Subscription.Backlog;
+
 /**
  * The triggers of one function on the leader, for one term. A follower is recorded before it is created and forgotten
  * after it is removed, so that a crash leaves none behind.
@@ -38,6 +40,8 @@ public final class ActiveFunction {
     private final Batches batches;
     private final Tasks tasks = new Tasks();
     private final Map<ContainerRef, Subscription> subscriptions = new ConcurrentHashMap<>();
+    private Set<ContainerRef> assigned = Set.of();
+    private volatile Backlog elsewhere = Backlog.NONE;
 
     ActiveFunction(Deployment function, FunctionTriggers.Ports ports, IntSupplier window) {
         this.ports = ports;
@@ -85,12 +89,25 @@ public final class ActiveFunction {
     }
 
     private Backlog total() {
+        return own().plus(elsewhere);
+    }
+
+    /** Takes over what other nodes have done for this function. */
+    void refresh(Backlog ofOthers) {
+        elsewhere = ofOthers;
+        deadLetters.reload();
+    }
+
+    Backlog own() {
         return subscriptions.values().stream().map(Subscription::backlog).reduce(Backlog.NONE, Backlog::plus);
     }
 
     /** Makes followers and tasks match a version. A secondary site follows too, so that a promotion misses no write. */
-    void reconcile(Deployment function, List<Trigger> triggers, boolean primary) throws ObjectStoreException {
+    void reconcile(Deployment function, List<Trigger> triggers, boolean primary, boolean root) throws ObjectStoreException {
         delivery.use(function, triggers);
+        if (!root) {
+            return;
+        }
         reconcileSchedules(primary ? triggers : List.of());
         if (primary) {
             tasks.start(prefix + "dead letters", delivery::redeliver);
@@ -111,9 +128,23 @@ public final class ActiveFunction {
             if (bucket.isEmpty()) {
                 tasks.stop(prefix + FOLLOWERS + ref);
                 leave(ports, id, ref);
+            }
+        }
+        assign(primary);
+    }
+
+    /** Runs the subscriptions of the buckets that this node leads, and stops the others. */
+    void assign(boolean primary) throws ObjectStoreException {
+        Set<ContainerRef> own = followed(ports, id).stream().filter(ref -> !ports.site().peers().isElsewhere(ref))
+                .collect(Collectors.toSet());
+        assigned.stream().filter(ref -> !own.contains(ref)).forEach(ref -> tasks.stop(prefix + FOLLOWERS + ref));
+        assigned = own;
+        for (ContainerRef ref : own) {
+            Optional<ContainerEntry> bucket = ports.objects().container(ref);
+            if (bucket.isEmpty()) {
+                leave(ports, id, ref);
             } else {
-                tasks.start(prefix + FOLLOWERS + ref,
-                        primary ? () -> subscribe(bucket.get()) : () -> standBy(bucket.get()));
+                tasks.start(prefix + FOLLOWERS + ref, primary ? () -> subscribe(bucket.get()) : () -> standBy(bucket.get()));
             }
         }
     }
@@ -155,6 +186,10 @@ public final class ActiveFunction {
                 var subscription = new Subscription(ports.log(), follower(id), bucket, delivery, window);
                 subscriptions.put(bucket.ref(), subscription);
                 subscription.run();
+                if (ports.site().peers().isSpread() && ports.log().read(follower(id), bucket.ref(), 1) instanceof Feed.Stranger) {
+                    // The root's leader is just adding or removing the follower.
+                    return;
+                }
                 deadLetters.missed(bucket.name(), ports.clock().instant(),
                         "the backlog exceeded store.kept-changes, or the bucket was restored from a backup");
                 if (ports.site().bucket(bucket.name()).filter(found -> found.ref().equals(bucket.ref())).isEmpty()) {

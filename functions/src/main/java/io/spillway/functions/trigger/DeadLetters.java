@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -17,6 +18,7 @@ import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.functions.api.FunctionException;
 import io.spillway.functions.api.FunctionId;
 import io.spillway.functions.api.Outcome;
+
 /** The events that one function could not process. They are stored in the cluster's metadata. */
 public final class DeadLetters {
     /** Further failures share one entry, so that a broken function cannot fill the metadata. */
@@ -42,7 +44,14 @@ public final class DeadLetters {
     DeadLetters(KeptTexts texts, FunctionId function) {
         this.texts = texts;
         prefix = "function-dead-letter/" + function + "/";
-        texts.all(prefix).keySet().forEach(name -> ids.add(name.substring(prefix.length())));
+        reload();
+    }
+
+    /** The leaders of other groups add letters too. */
+    synchronized void reload() {
+        Set<String> stored = texts.all(prefix).keySet().stream().map(name -> name.substring(prefix.length())).collect(Collectors.toSet());
+        ids.retainAll(stored);
+        ids.addAll(stored);
     }
 
     public int count() {

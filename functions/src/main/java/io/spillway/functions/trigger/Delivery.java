@@ -110,7 +110,7 @@ final class Delivery {
     }
 
     private Result invoke(FunctionEvent event) throws ObjectStoreException, InterruptedException {
-        if (!site.isLeader() || site.term() != term) {
+        if (!(site.isLeader() || site.peers().isSpread()) || site.term() != term) {
             return new Result(Status.DEFERRED, "the leader has changed");
         }
         Result result = dispatcher.invoke(function, event);

@@ -58,7 +58,7 @@ public final class Dispatcher {
         byte[] call(NodeId node, byte[] request, Duration timeout) throws IOException;
     }
 
-    record Request(String function, int version, String sha256, FunctionEvent event) {}
+    record Request(String function, int version, String sha256, FunctionEvent event, String leader) {}
 
     record Result(Status status, String reason) {}
 
@@ -100,7 +100,7 @@ public final class Dispatcher {
 
     private Optional<Result> invokeOn(NodeId node, Deployment function, FunctionEvent event)
             throws InterruptedException {
-        byte[] request = encode(new Request(function.id().toString(), function.version(), function.sha256(), event));
+        byte[] request = encode(new Request(function.id().toString(), function.version(), function.sha256(), event, site.leaderOf(event.bucket())));
         Optional<Result> result = callWhile(() -> nodes.scores().containsKey(node),
                 () -> decode(nodes.call(node, request, function.limits().timeout().plus(QUEUEING)), Result.class))
                 .filter(answer -> answer.status != Status.DEFERRED);
@@ -127,7 +127,7 @@ public final class Dispatcher {
         Result result = new Result(Status.DEFERRED, "this node cannot run the function now");
         try {
             if (function.isPresent()) {
-                result = callWhile(() -> site.term() == term, () -> invokeHere(function.get(), request.event))
+                result = callWhile(() -> site.term() == term && site.leaderOf(request.event.bucket()).equals(request.leader), () -> invokeHere(function.get(), request.event))
                         .orElse(result);
             }
         } catch (InterruptedException _) {

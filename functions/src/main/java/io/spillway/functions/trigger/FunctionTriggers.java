@@ -1,5 +1,6 @@
 package io.spillway.functions.trigger;
 
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,18 +20,24 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.Deployments;
 import io.spillway.functions.api.FunctionId;
+import io.spillway.functions.api.Trigger;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the triggers of all functions running on the leader. Without functions it has no thread and polls nothing. */
+/**
+ * Keeps the triggers of all functions running: events on the leader of their bucket's group, and the rest on the root's leader.
+ * Without functions it has no thread and polls nothing.
+ */
 public final class FunctionTriggers implements AutoCloseable {
     /** Lists the functions that have stored state. */
     private static final String INDEX = "function-trigger-index/";
     private static final Duration CHECK = Duration.ofMillis(200);
+    private static final Duration REFRESH = Duration.ofSeconds(5);
     private static final Duration LATE = Duration.ofMinutes(15);
     /** Events in memory: for all subscriptions, and the bounds for each. */
     private static final int TOTAL_WINDOW = 16_384;
@@ -44,14 +51,23 @@ public final class FunctionTriggers implements AutoCloseable {
     private final Map<FunctionId, Exception> failures = new HashMap<>();
     private final AtomicReference<@Nullable PeriodicTask> watch = new AtomicReference<>();
     private Map<String, String> alarms = Map.of();
-    private Optional<Role> role = Optional.empty();
+    private volatile Optional<Role> role = Optional.empty();
     private volatile int window = MIN_WINDOW;
     private volatile boolean closed;
+    private final Peers.Service<TriggerCalls> others;
+    private long nextRefresh = System.nanoTime();
+
+    interface TriggerCalls {
+        boolean sync() throws IOException;
+
+        /** By function, for those that have one. */
+        Map<String, Subscription.Backlog> backlogs();
+    }
 
     public record Ports(TriggerSite site, ChangeLog log, Candidates objects, KeptTexts texts, Dispatcher dispatcher,
             Clock clock) {}
 
-    private record Role(long term, Set<NamespaceName> secondaries) {
+    private record Role(boolean root, long term, Set<NamespaceName> secondaries) {
         boolean isPrimary(FunctionId function) {
             return !secondaries.contains(function.account().namespace());
         }
@@ -62,6 +78,24 @@ public final class FunctionTriggers implements AutoCloseable {
     public FunctionTriggers(Deployments deployments, Ports ports) {
         this.deployments = deployments;
         this.ports = ports;
+        this.others = ports.site.peers().register(TriggerCalls.class, new TriggerCalls() {
+            @Override
+            public boolean sync() throws IOException {
+                return ports.site.peers().work(() -> {
+                    wake();
+                    reconcile();
+                    return true;
+                });
+            }
+
+            @Override
+            public Map<String, Subscription.Backlog> backlogs() {
+                Map<String, Subscription.Backlog> backlogs = new HashMap<>();
+                active.forEach((id, function) -> backlogs.put(id.toString(), function.own()));
+                backlogs.values().removeIf(Subscription.Backlog.NONE::equals);
+                return backlogs;
+            }
+        });
     }
 
     /** Resumes the triggers, and any removal that a crash has cut short. */
@@ -95,9 +129,10 @@ public final class FunctionTriggers implements AutoCloseable {
     public synchronized void sync(FunctionId id) throws ObjectStoreException {
         wake();
         reconcile();
-        if (role.isEmpty()) {
+        if (!isRoot()) {
             throw new ObjectStoreException.Unavailable("the leader is changing; try again in a few seconds", CHECK);
         }
+        List<Boolean> _ = others.atOthers(REFRESH, TriggerCalls::sync);
         Exception failure = failures.get(id);
         if (failure != null) {
             throw new ObjectStoreException.Unavailable(
@@ -107,19 +142,36 @@ public final class FunctionTriggers implements AutoCloseable {
     }
 
     public Optional<ActiveFunction> find(FunctionId id) throws ObjectStoreException {
-        if (!active.containsKey(id)) {
+        if (!isRoot() || !active.containsKey(id)) {
             sync(id);
         }
+        refresh();
         return Optional.ofNullable(active.get(id));
     }
 
     /** Empty unless this node is the leader. */
     public List<ActiveFunction> all() {
-        return List.copyOf(active.values());
+        return isRoot() ? List.copyOf(active.values()) : List.of();
+    }
+
+    private boolean isRoot() {
+        return role.filter(Role::root).isPresent();
+    }
+
+    private void refresh() {
+        if (ports.site.peers().isSpread()) {
+            List<Map<String, Subscription.Backlog>> nodes = isRoot() ? others.atOthers(TriggerCalls::backlogs) : List.of();
+            active.forEach((id, function) -> function.refresh(nodes.stream().flatMap(node -> Stream.ofNullable(node.get(id.toString())))
+                    .reduce(Subscription.Backlog.NONE, Subscription.Backlog::plus)));
+        }
     }
 
     private synchronized void check() throws ObjectStoreException {
         reconcile();
+        if (System.nanoTime() - nextRefresh >= 0) {
+            refresh();
+            nextRefresh = System.nanoTime() + REFRESH.toNanos();
+        }
         updateAlarms();
         if (active.isEmpty() && isUnused()) {
             Optional<PeriodicTask> own = Optional.ofNullable(watch.getAndSet(null));
@@ -128,7 +180,7 @@ public final class FunctionTriggers implements AutoCloseable {
         }
     }
 
-    private void reconcile() throws ObjectStoreException {
+    private synchronized void reconcile() throws ObjectStoreException {
         if (!assumeRole()) {
             return;
         }
@@ -139,10 +191,13 @@ public final class FunctionTriggers implements AutoCloseable {
         Set<FunctionId> removed = ports.texts.all(INDEX).keySet().stream().map(name -> name.split("/"))
                 .map(parts -> new FunctionId(new AccountName(parts[1]), parts[2]))
                 .collect(Collectors.toCollection(HashSet::new));
+        if (!isRoot()) {
+            removed = new HashSet<>(active.keySet());
+        }
         failures.clear();
         for (Deployment function : functions) {
             try {
-                if (!removed.remove(function.id())) {
+                if (!removed.remove(function.id()) && isRoot()) {
                     ports.texts.keep(INDEX + function.id(), "active");
                 }
                 activate(function);
@@ -154,18 +209,21 @@ public final class FunctionTriggers implements AutoCloseable {
             try {
                 Optional.ofNullable(active.remove(id)).ifPresent(ActiveFunction::stop);
                 reconciled.remove(id);
-                ActiveFunction.purge(ports, id);
-                ports.texts.forget(INDEX + id);
+                if (isRoot()) {
+                    ActiveFunction.purge(ports, id);
+                    ports.texts.forget(INDEX + id);
+                }
             } catch (ObjectStoreException | RuntimeException e) {
                 failures.put(id, e);
             }
         }
     }
 
-    /** Stops all work when the term or the site's role changes. Returns whether this node is the leader. */
+    /** Stops all work when the term or the site's role changes. Returns whether this node runs triggers. */
     private boolean assumeRole() throws ObjectStoreException {
-        Optional<Role> now = !closed && ports.site.isLeader()
-                ? Optional.of(new Role(ports.site.term(), ports.site.secondaries()))
+        boolean root = ports.site.isLeader();
+        Optional<Role> now = !closed && (root || ports.site.peers().isSpread())
+                ? Optional.of(new Role(root, ports.site.term(), ports.site.secondaries()))
                 : Optional.empty();
         if (!now.equals(role)) {
             for (Map.Entry<FunctionId, ActiveFunction> function : active.entrySet()) {
@@ -186,11 +244,21 @@ public final class FunctionTriggers implements AutoCloseable {
     private void activate(Deployment function) throws ObjectStoreException {
         var wanted = new Wanted(function,
                 ActiveFunction.buckets(function.triggers()).stream().map(ports.site::bucket).toList());
-        if (!wanted.equals(reconciled.get(function.id()))) {
-            reconciled.remove(function.id());
-            active.computeIfAbsent(function.id(), _ -> new ActiveFunction(function, ports, () -> window))
-                    .reconcile(function, deployments.declaredTriggers(function), role.orElseThrow().isPrimary(function.id()));
-            reconciled.put(function.id(), wanted);
+        boolean primary = role.orElseThrow().isPrimary(function.id());
+        ActiveFunction running = active.computeIfAbsent(function.id(), _ -> new ActiveFunction(function, ports, () -> window));
+        boolean changed = !wanted.equals(reconciled.get(function.id()));
+        List<Trigger> triggers = changed ? deployments.declaredTriggers(function) : List.of();
+        try {
+            if (changed) {
+                reconciled.remove(function.id());
+                running.reconcile(function, triggers, primary, isRoot());
+                reconciled.put(function.id(), wanted);
+            }
+        } finally {
+            // Leadership changes at any time, and a bucket without a quorum must not stop the others.
+            if (ports.site.peers().isSpread()) {
+                running.assign(primary);
+            }
         }
     }
 
@@ -199,6 +267,9 @@ public final class FunctionTriggers implements AutoCloseable {
         failures.forEach(
                 (id, e) -> now.put("function " + id + ", triggers", "cannot be updated; retrying: " + e.getMessage()));
         active.forEach((id, function) -> {
+            if (!isRoot()) {
+                return;
+            }
             String arguments = id.name() + " --account " + id.account();
             if (function.deadLetters().count() > 0) {
                 now.put("function " + id + ", dead letters",

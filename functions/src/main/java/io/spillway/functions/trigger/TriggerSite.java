@@ -10,10 +10,17 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.functions.api.FunctionId;
+import io.spillway.cluster.api.schedule.Peers;
 
 /** What triggers need to know about this site's metadata. */
 public interface TriggerSite {
+    /** Whether this node leads the root group. */
     boolean isLeader();
+
+    Peers peers();
+
+    /** The node that leads the bucket's group; empty if there is none, or only one group. */
+    String leaderOf(String bucket);
 
     /** Changes with the leader. */
     long term();

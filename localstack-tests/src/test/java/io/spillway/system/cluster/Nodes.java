@@ -80,7 +80,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     /** @param lib the jars of the build that the node runs */
-    void add(Path lib) throws IOException, InterruptedException {
+    void add(Path lib, String... own) throws IOException, InterruptedException {
         int port = freePorts();
         Launch launch = Launch.on(folder.resolve("node-" + launches.size()))
                 .at("127.0.0." + (2 + launches.size()) + ":" + s3Port)
@@ -88,7 +88,7 @@ public final class Nodes implements AutoCloseable {
                 .with(Stream.of(settings)
                         .map(setting -> setting.replace("{data}", folder.resolve("node-" + launches.size()).toString()))
                         .toArray(String[]::new))
-                .startedBy(starters.apply(launches.size())).of(lib);
+                .with(own).startedBy(starters.apply(launches.size())).of(lib);
         running.add(ApplianceProcess.start(launches.isEmpty() ? launch : launch.joining(invitation("invite"))));
         launches.add(launch);
         ports.add(port);

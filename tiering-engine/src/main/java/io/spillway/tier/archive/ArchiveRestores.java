@@ -180,6 +180,11 @@ public final class ArchiveRestores {
         return done.get();
     }
 
+    /** Another node has found that some are done. */
+    public void doneElsewhere() {
+        done.incrementAndGet();
+    }
+
     /** The object's bytes are here again, so that nobody needs what was restored for it alone. */
     public void recalled(RemoteCopy copy) {
         boolean shared = targets.find(copy.target())

@@ -16,6 +16,7 @@ import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.encryption.EncryptedSource;
 import io.spillway.tier.encryption.EncryptionKey;
@@ -27,6 +28,11 @@ import io.spillway.tier.target.Target;
 /** The backups of one file in one target. */
 record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked) {
     
+
+    /** Fails if the file has had another owner since it was copied. */
+    interface Fence {
+        void check() throws ObjectStoreException;
+    }
 
     /** What became of older copies. */
     sealed interface Pruned {
@@ -52,14 +58,16 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
      *        would seem newer
      * @param encryption what it is encrypted with; empty if it is not
      */
-    Sent put(BackupName wanted, FileSource clear, Optional<EncryptionKey> encryption, Step step, Instant now)
-            throws CloudException, IOException {
+    Sent put(BackupName wanted, FileSource clear, Optional<EncryptionKey> encryption, Step step, Instant now, Fence fence)
+            throws CloudException, IOException, ObjectStoreException {
         target.ownership().prove();
         StoredBackups copies = copies();
         BackupName name = copies.newest().map(newest -> wanted.newerThan(newest.name())).orElse(wanted);
         if (name.parent().filter(parent -> copies.chain(parent).isEmpty()).isPresent()) {
             throw new IOException("a backup was removed from target " + target.name() + " meanwhile; the next one will be full");
         }
+        // After the listing: a former leader must not name its stale copy above its successor's.
+        fence.check();
         if (name.term() > BackupName.LAST_TERM) {
             throw new IOException(
                     "no backup can be newer than \"" + copies.newest().orElseThrow() + "\" in target "

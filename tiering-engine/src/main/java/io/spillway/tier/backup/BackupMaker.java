@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
@@ -23,6 +22,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
@@ -34,7 +34,9 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.encryption.EncryptionKey;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
+import io.spillway.tier.journal.BucketEpochs;
 import io.spillway.tier.target.Target;
+import io.spillway.tier.target.Targets;
 
 /**
  * Puts a copy of a file of the directory into a target, proves it, records it, and removes the copies that it replaces,
@@ -48,6 +50,7 @@ public final class BackupMaker {
     private final Place place;
     private final Tools tools;
     private final LockedBackups locked;
+    private final RemoteBackups elsewhere;
     private final DueReleases due = new DueReleases();
     /** By name; as many as there are targets. */
     private final Map<String, ReentrantLock> oneAtATime = new ConcurrentHashMap<>();
@@ -59,7 +62,7 @@ public final class BackupMaker {
      *
      * @param scratch a directory of our own with room for a container's file
      */
-    public record Place(ClusterId cluster, Supplier<Epoch> owner, Path scratch) {}
+    public record Place(ClusterId cluster, BucketEpochs owner, Path scratch, Targets targets, Peers peers) {}
 
     /** Injected so that tests own them. */
     public record Tools(AlarmBook alarms, InstantSource time, Failpoints failpoints) {}
@@ -72,6 +75,7 @@ public final class BackupMaker {
         this.place = place;
         this.tools = tools;
         this.locked = new LockedBackups(tools.time());
+        this.elsewhere = new RemoteBackups(this, place.targets(), place.peers());
     }
 
     /** What is done with a copy in the scratch directory. */
@@ -83,7 +87,10 @@ public final class BackupMaker {
     /** Makes sure that the target holds a backup of all that the container is now, proven and recorded. */
     public Backup backUp(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
-        return inEach(target, member -> all(container, member));
+        return inEach(target, member -> {
+            Optional<Backup> made = elsewhere.bucket(container, member);
+            return made.isPresent() ? made.get() : all(container, member);
+        });
     }
 
     @FunctionalInterface
@@ -122,7 +129,13 @@ public final class BackupMaker {
                 return new Backup.Unchanged(last.get().object());
             }
         }
-        Backup backup = backUp(container, target);
+        Optional<Backup> made = elsewhere.bucket(container, target);
+        return made.isPresent() ? made.get() : backUpHere(container, target);
+    }
+
+    Backup backUpHere(ContainerRef container, Target target) throws ObjectStoreException, CloudException, IOException {
+        Optional<Recorded> last = recorded(container, target).filter(Recorded::complete);
+        Backup backup = all(container, target);
         if (backup instanceof Backup.Unchanged && last.isPresent() && last.get().chain().isEmpty()) {
             // A restore or an earlier release recorded it. Its encryption has been verified now, which the next run can skip.
             var chain = new ContainerBackups.Chain(List.of(), idOf(key(container, target)));
@@ -243,6 +256,7 @@ public final class BackupMaker {
 
     private RemoteObject send(ContainerRef container, BackupFolder folder, Path scratch)
             throws ObjectStoreException, CloudException, IOException {
+        Epoch epoch = place.owner().epoch(container);
         // Before the copy, so that it knows all that happened by then.
         long made = tools.time().millis();
         Optional<EncryptionKey> key = key(container, folder.target());
@@ -257,11 +271,12 @@ public final class BackupMaker {
         tools.failpoints().after(Step.BACKUP_COPY);
         List<Long> marks = new ArrayList<>(copy.incremental() ? earlier : List.of());
         copy.mark().ifPresent(marks::add);
-        BackupName name = name(copy.sequence(), made);
+        BackupName name = new BackupName(copy.sequence(), epoch.term(), made);
         BackupFolder.Sent sent = folder.put(copy.incremental() ? name.after(parents.getLast().name()) : name,
                 FileSource.of(scratch), key, Step.BACKUP_PUT,
-                tools.time().instant());
+                tools.time().instant(), () -> requireEpoch(container, epoch));
         RemoteObject remote = sent.remote();
+        requireEpoch(container, epoch);
         tools.failpoints().before(Step.BACKUP_RECORD);
         try {
             containers.record(container, remote, copy.sequence(), Optional.of(new ContainerBackups.Chain(marks, idOf(key))));
@@ -271,6 +286,8 @@ public final class BackupMaker {
             throw e;
         }
         tools.failpoints().after(Step.BACKUP_RECORD);
+        // A successor may have continued the chain that this backup replaces.
+        requireEpoch(container, epoch);
         told(folder, folder.prune(sent, Step.BACKUP_PRUNE));
         return remote;
     }
@@ -332,10 +349,13 @@ public final class BackupMaker {
 
     /** Makes a backup of the namespace in the target. Restoring without it is possible, with less. */
     public Backup backUpNamespace(Target target) throws ObjectStoreException, CloudException, IOException {
-        return inEach(target, this::namespace);
+        return inEach(target, member -> {
+            Optional<Backup> made = elsewhere.namespace(member);
+            return made.isPresent() ? made.get() : namespace(member);
+        });
     }
 
-    private Backup namespace(Target target) throws ObjectStoreException, CloudException, IOException {
+    Backup namespace(Target target) throws ObjectStoreException, CloudException, IOException {
         var folder = new BackupFolder(target, BackupKeys.namespaceFolder(place.cluster()), tools.failpoints(), locked);
         return new Backup.Sent(inScratch(target, scratch -> {
             long made = tools.time().millis();
@@ -345,15 +365,17 @@ public final class BackupMaker {
                 namespace.reduceTo(NamespaceName.of(target.name()), scratch);
             }
             tools.failpoints().after(Step.NAMESPACE_COPY);
-            BackupFolder.Sent sent = folder.put(name(Math.max(0, index), made),
-                    FileSource.of(scratch), target.keys().ofNamespace(), Step.NAMESPACE_PUT, tools.time().instant());
+            BackupFolder.Sent sent = folder.put(new BackupName(Math.max(0, index), place.owner().epoch().term(), made),
+                    FileSource.of(scratch), target.keys().ofNamespace(), Step.NAMESPACE_PUT, tools.time().instant(), () -> {});
             told(folder, folder.prune(sent, Step.NAMESPACE_PRUNE));
             return sent.remote();
         }));
     }
 
-    private BackupName name(long sequence, long made) {
-        return new BackupName(sequence, place.owner().get().term(), made);
+    private void requireEpoch(ContainerRef container, Epoch epoch) throws ObjectStoreException {
+        if (place.peers().isSpread() && !place.owner().epoch(container).equals(epoch)) {
+            throw BucketEpochs.deposed();
+        }
     }
 
     private <T> T inScratch(Target target, Work<T> work) throws ObjectStoreException, CloudException, IOException {

@@ -4,6 +4,7 @@ import java.time.Clock;
 
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.audit.AuditPorts;
@@ -15,6 +16,7 @@ import io.spillway.tier.evacuate.Evacuator;
 import io.spillway.tier.evacuate.PairedCopies;
 import io.spillway.tier.evacuate.RestoresAhead;
 import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.journal.PlanNotices;
 import io.spillway.tier.move.Attempts;
 import io.spillway.tier.move.CopyMover;
 import io.spillway.tier.move.MoveContext;
@@ -47,26 +49,27 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
         ArchiveRestores restores,
         Auditor auditor,
         RecallRequests requests, RecallJobs jobs, PendingRestores resting, ClientsFirst clients,
-        RetentionKeeper retention) {
+        RetentionKeeper retention, PlanNotices notices) {
     /** @param planned told when something has been planned */
     static EngineParts of(TieringPorts ports, EngineSettings settings, TieringTools tools, Runnable planned) {
         Clock clock = tools.clock();
         var failpoints = tools.failpoints();
         var directory = ports.directory();
         var node = ports.node();
+        Peers peers = node.turn().peers();
         var alarms = new AlarmBook(clock);
         var breaker = new TargetCircuitBreaker(clock, alarms, node.turn()::place);
         var clients = ClientsFirst.whileThereIsRoom(ports.store().inUse(), settings.besideClients(),
                 settings.adaptive(),
                 ports.store().pool().use(), System::nanoTime);
-        var journal = new IntentJournal(directory.transitions(), failpoints, tools.random(), clock,
-                clients);
+        var notices = new PlanNotices(peers);
+        var journal = new IntentJournal(directory.transitions(), failpoints, tools.random(), clock, clients, notices);
         var packer = new Packer(node.cluster(), directory.candidates(), directory.metachunks(),
                 ports.store().objects(), ports.store().chunks(), clock, node.scratch().resolve("moves"));
-        var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), clock);
+        var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), peers, clock);
         var restores = new ArchiveRestores(ports.targets(), alarms, clock, directory.texts());
         var context = new MoveContext(journal, packer,
-                new Attempts(node.cluster(), node.turn()::epoch, clock, tools.random()), gate, clients,
+                new Attempts(node.cluster(), node.turn(), clock, tools.random()), gate, clients,
                 settings.move(), failpoints, directory.time());
         var moves = new MoveOut(context, ports.targets(), breaker, alarms, restores);
         var recalls = new Recaller(journal, ports.store().chunks(), directory.metachunks(),
@@ -79,11 +82,11 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, planned),
                 moves::limits, directory.texts(), node.turn()::isOurs, clock, tools.random());
         var backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
-                new BackupMaker.Place(node.cluster(), node.turn()::epoch, node.scratch()),
+                new BackupMaker.Place(node.cluster(), node.turn(), node.scratch(), ports.targets(), peers),
                 new BackupMaker.Tools(alarms, directory.time(), failpoints));
         var retention = new RetentionKeeper(
                 new RetentionKeeper.Directory(directory.candidates(), directory.objects(), directory.backups(),
-                        directory.levels()),
+                        directory.levels(), peers),
                 ports.targets(), backups, breaker, alarms, clock);
         var releaser = new Releaser(journal, ports.targets(), breaker,
                 new Releaser.Safety(gate, backups, ports.store().chunks(), former, retention),
@@ -93,7 +96,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
         var spending = new Spending(directory.texts(), ports.policies(), clock);
         var watch = new TargetWatch(ports.targets(), breaker, alarms, new TargetWatch.Directory(directory.candidates(),
                 directory.transitions(), directory.metachunks()), clock, System::nanoTime);
-        var collector = new RemoteCollector(directory.garbage(), backups,
+        var collector = new RemoteCollector(ports.led().garbage(), backups,
                 new PackRewrites(moves, context::deadUntil, restores, ports.policies()::price,
                         settings.collect().grace(), alarms),
                 ports.targets(), breaker,
@@ -101,8 +104,9 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 new RemoteCollector.Tools(directory.time(), failpoints, alarms));
         var rows = new Evacuator.Directory(directory.candidates(), directory.objects(), directory.transitions(),
                 directory.time());
-        var evacuator = new Evacuator(rows, journal, ports.store().chunks(), ports.targets(), breaker);
-        var copies = new PairedCopies(rows, directory.garbage(), ports.targets(),
+        var ledRows = new Evacuator.Directory(ports.led().candidates(), directory.objects(), directory.transitions(), directory.time());
+        var evacuator = new Evacuator(ledRows, journal, ports.store().chunks(), ports.targets(), breaker);
+        var copies = new PairedCopies(ledRows, directory.garbage(), ports.targets(),
                 new CopyMover(context, restores, breaker), backups);
         var ahead = new RestoresAhead(rows, directory.metachunks(), ports.targets(), restores);
         var auditor = new Auditor(new AuditPorts(directory.objects(), directory.candidates(), directory.transitions(),
@@ -116,7 +120,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 spending, new ExpiryBrakeAlarms(directory.expiry(), directory.candidates(), ports.policies(), alarms),
                 watch,
                 evacuator, ahead, copies, restores, auditor, requests, jobs,
-                new PendingRestores(restores, name -> isArchive(ports.targets(), name), clock), clients, retention);
+                new PendingRestores(restores, name -> isArchive(ports.targets(), name), clock), clients, retention, notices);
     }
 
     private static boolean isArchive(Targets targets, String name) {

@@ -38,9 +38,7 @@ import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.retention.RetentionGaps;
-import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.IntentCounts;
-import io.spillway.tier.run.PolicyRun;
 import io.spillway.tier.run.RequestedMoves;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
@@ -65,6 +63,8 @@ public final class TieringEngine implements AutoCloseable {
     private final TieringTools tools;
     private final EngineParts parts;
     private final TransitionScheduler transitions;
+    private final GroupEngines engines;
+    private final GroupRuns runs;
     private final Semaphore wake = new Semaphore(0);
     private final AtomicReference<Optional<Epoch>> epoch = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
@@ -75,12 +75,14 @@ public final class TieringEngine implements AutoCloseable {
         this.settings = settings;
         this.tools = tools;
         this.parts = EngineParts.of(ports, settings, tools, wake::release);
-        this.transitions = new TransitionScheduler(ports.directory().transitions(), ports.directory().time(),
+        this.transitions = new TransitionScheduler(ports.led().transitions(), ports.directory().time(),
                 ports.node().turn(), parts.journal(), parts.moves(), parts.recalls(), parts.jobs(),
                 new ReleaseWorkers(ports.targets(), parts.releaser(), parts.relief(), parts.backups(), parts.breaker(),
                         wake::release),
                 parts.resting(), parts.gate(), parts.evacuator(), parts.clients(), parts.breaker(),
                 settings.parallelMoves(), wake::release);
+        this.engines = new GroupEngines(ports, parts, transitions, wake::release);
+        this.runs = new GroupRuns(ports, parts, engines::releasedElsewhere, wake::release, () -> closed);
     }
 
     /** Begins to work in the background, recovery first. */
@@ -88,12 +90,13 @@ public final class TieringEngine implements AutoCloseable {
         Duration interval = settings.interval();
         tasks = List.of(whenWoken("tiering", this::round, this::restUntilWoken),
                 whenWoken("tiering-watch", () -> {
-                    parts.brakes().look();
+                    onRoot(parts.brakes()::look).run();
                     parts.watch().look();
                 }, () -> parts.watch().rest(transitions::standStill)),
-                whenWoken("tiering-audit", parts.auditor()::look, parts.auditor()::rest),
+                whenWoken("tiering-audit", onRoot(parts.auditor()::look), parts.auditor()::rest),
                 PeriodicTask.diskBound("tiering-garbage", interval, onLeader(this::beginToCollect)),
-                PeriodicTask.of("tiering-restores", interval, onLeader(this::checkRestores)),
+                PeriodicTask.of("tiering-restores", interval, onLeader(onRoot(this::checkRestores))),
+                PeriodicTask.of("tiering-groups", Duration.ofSeconds(1), engines::coordinate),
                 PeriodicTask.of("tiering-copies", interval, onLeader(parts.copies()::lookAgain)),
                 PeriodicTask.of("tiering-retention", interval, onLeader(parts.retention()::look)));
         tasks.forEach(PeriodicTask::startNow);
@@ -112,13 +115,7 @@ public final class TieringEngine implements AutoCloseable {
 
     /** The same, on a course that may begin in the middle and end early. */
     public RunReport run(RunRequest request, RunCourse course) throws ObjectStoreException {
-        RunReport report = new PolicyRun(ports.directory().candidates(), parts.journal(), ports.targets(),
-                parts.relief().apply(request), parts.spending().allowance(request.policy().policy()),
-                new Expirer(ports.directory().expiry(), ports.copies(), ports.policies()::newest,
-                        ports.directory().time(), parts.brakes()::look, request.policy()),
-                course).run();
-        wake.release();
-        return report;
+        return runs.run(request, course);
     }
 
     /**
@@ -129,7 +126,7 @@ public final class TieringEngine implements AutoCloseable {
      */
     public boolean settle(String policy, Instant instant, Duration limit)
             throws ObjectStoreException, InterruptedException {
-        return transitions.settle(policy, instant, limit);
+        return engines.settle(policy, instant, limit);
     }
 
     /** Queues the move of one version to a target. The next round takes it up, so that small objects share packs. */
@@ -145,7 +142,7 @@ public final class TieringEngine implements AutoCloseable {
      * rule keeps. The backup and the verification that precede every release still apply.
      */
     public void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
-        transitions.releaseEarly(container, prefix);
+        engines.releaseEarly(container, prefix);
     }
 
     /** Asks for an object's bytes to be brought back for good; what was planned is taken up at once. */
@@ -204,6 +201,7 @@ public final class TieringEngine implements AutoCloseable {
     /** Lets the next pass release what waits for a large bucket's next backup. */
     public void expediteReleases() {
         parts.backups().expedite();
+        engines.signal(GroupEngines.Signal.EXPEDITE);
     }
 
     /** Whether a target is open, and is not being evacuated. */
@@ -216,7 +214,7 @@ public final class TieringEngine implements AutoCloseable {
         return parts.retention().gaps();
     }
 
-    /** Whether the engine works on this node, and not on another one. */
+    /** Whether this node leads the root group. */
     public boolean isOurTurn() {
         return ports.node().turn().isOurs();
     }
@@ -228,6 +226,7 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Has the engine look for work at once. */
     public void wake() {
+        engines.signal(GroupEngines.Signal.WAKE);
         wake.release();
     }
 
@@ -284,17 +283,20 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Looks at every target now; those that were paused are asked again. */
     public void lookAtTargets() throws ObjectStoreException {
+        engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
         parts.breaker().used().forEach(parts.breaker()::retry);
         parts.watch().look();
     }
 
     /** Has every target looked at soon, in the background. */
     public void lookAtTargetsSoon() {
+        engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
         parts.watch().ask();
     }
 
     /** Tries a target again at once, since a person has changed it, such as its keys. */
     public void retry(String target) {
+        engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
         parts.breaker().used().stream().filter(used -> TargetRecords.members(used).contains(target))
                 .forEach(parts.breaker()::retry);
         wake.release();
@@ -337,7 +339,7 @@ public final class TieringEngine implements AutoCloseable {
 
     /** What an operator should look at, oldest first. */
     public List<Alarm> alarms() {
-        return parts.alarms().standing();
+        return engines.alarms();
     }
 
     /**
@@ -364,6 +366,7 @@ public final class TieringEngine implements AutoCloseable {
     private void checkRestores() throws ObjectStoreException, InterruptedException {
         do {
             if (parts.restores().look()) {
+                engines.signal(GroupEngines.Signal.RESTORED);
                 wake.release();
             }
         } while (!closed && parts.ahead().ask());
@@ -379,10 +382,18 @@ public final class TieringEngine implements AutoCloseable {
         });
     }
 
+    private PeriodicTask.Work onRoot(PeriodicTask.Work work) {
+        return () -> {
+            if (isOurTurn()) {
+                work.run();
+            }
+        };
+    }
+
     private PeriodicTask.Work onLeader(PeriodicTask.Work work) {
         return () -> {
             try {
-                if (isOurTurn()) {
+                if (isOurTurn() || !ports.node().turn().peers().led().isEmpty()) {
                     begin();
                     work.run();
                 }

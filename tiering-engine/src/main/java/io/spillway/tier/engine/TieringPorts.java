@@ -27,9 +27,14 @@ import io.spillway.tier.target.Targets;
  * What the engine stands on.
  *
  * @param copies at another site, which rules may require
+ * @param led the same directory, whose lists contain only the buckets that this node works on
  */
 public record TieringPorts(Directory directory, Store store, Targets targets, PolicyVersions policies,
-        SiteCopies copies, Node node) {
+        SiteCopies copies, Node node, Directory led) {
+    public TieringPorts(Directory directory, Store store, Targets targets, PolicyVersions policies, SiteCopies copies, Node node) {
+        this(directory, store, targets, policies, copies, node, directory);
+    }
+
     /**
      * The directory's rows.
      *

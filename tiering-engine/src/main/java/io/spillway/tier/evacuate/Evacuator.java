@@ -151,8 +151,13 @@ public final class Evacuator {
     /** Whether nothing of what was planned last has begun: then a target is away, and more would only wait too. */
     private boolean waits(Walk walk) throws ObjectStoreException {
         for (Intent mark : walk.marks) {
-            if (directory.transitions().find(mark.container(), mark.id())
-                    .filter(intent -> intent.state() instanceof Planned).isEmpty()) {
+            try {
+                if (directory.transitions().find(mark.container(), mark.id())
+                        .filter(intent -> intent.state() instanceof Planned).isEmpty()) {
+                    return false;
+                }
+            } catch (ObjectStoreException.Unavailable _) {
+                // One group without a quorum must not hold up the other buckets.
                 return false;
             }
         }

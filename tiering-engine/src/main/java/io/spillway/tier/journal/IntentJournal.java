@@ -20,6 +20,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
@@ -56,6 +57,7 @@ public final class IntentJournal {
     private final RandomGenerator random;
     private final InstantSource clock;
     private final ClientsFirst clients;
+    private final PlanNotices notices;
     /** As many as there are containers in which something was planned since the start. */
     private final Map<ContainerRef, Long> plans = new ConcurrentHashMap<>();
     /** For commands about many objects: a client's write waits behind one of them at most. */
@@ -63,6 +65,12 @@ public final class IntentJournal {
 
     public IntentJournal(Transitions transitions, Failpoints failpoints, RandomGenerator random, InstantSource clock,
             ClientsFirst clients) {
+        this(transitions, failpoints, random, clock, clients, new PlanNotices(Peers.NONE));
+    }
+
+    public IntentJournal(Transitions transitions, Failpoints failpoints, RandomGenerator random, InstantSource clock,
+            ClientsFirst clients, PlanNotices notices) {
+        this.notices = notices;
         this.transitions = transitions;
         this.failpoints = failpoints;
         this.random = random;
@@ -80,6 +88,7 @@ public final class IntentJournal {
     public void planAtOnce(ContainerRef container, Generation generation, Cause cause, Movement movement)
             throws ObjectStoreException {
         List<Intent> _ = planSome(container, List.of(generation), cause, movement);
+        notices.planned(container, false);
     }
 
     /** Plans the same for several versions, and answers the intents of those for which there was something to plan. */
@@ -88,6 +97,7 @@ public final class IntentJournal {
         List<Intent> planned = new ArrayList<>();
         inParts(Step.PLAN, versions.size(), SharedPack.MOST,
                 (from, to) -> planned.addAll(planSome(container, versions.subList(from, to), cause, movement)));
+        notices.planned(container, true);
         return planned;
     }
 
@@ -109,8 +119,13 @@ public final class IntentJournal {
             }
             return planned;
         } finally {
-            long _ = plans.merge(container, 1L, Long::sum);
+            countPlan(container);
         }
+    }
+
+    /** Notes that this node or another has planned something. */
+    public void countPlan(ContainerRef container) {
+        plans.merge(container, 1L, Long::sum);
     }
 
     /** How often something was planned in a container since the start. It has changed when a plan is answered. */

@@ -5,19 +5,20 @@ import java.time.Clock;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.TransitionState.Attempt;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.tier.encryption.EncryptionKey;
+import io.spillway.tier.journal.BucketEpochs;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.target.Target;
@@ -27,11 +28,11 @@ public final class Attempts {
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("yyyy/MM/dd").withZone(ZoneOffset.UTC);
 
     private final ClusterId cluster;
-    private final Supplier<Epoch> owner;
+    private final BucketEpochs owner;
     private final Clock clock;
     private final RandomGenerator random;
 
-    public Attempts(ClusterId cluster, Supplier<Epoch> owner, Clock clock, RandomGenerator random) {
+    public Attempts(ClusterId cluster, BucketEpochs owner, Clock clock, RandomGenerator random) {
         this.cluster = cluster;
         this.owner = owner;
         this.clock = clock;
@@ -50,29 +51,30 @@ public final class Attempts {
             throw new CloudException.Corrupt("the encryption key " + formerKey.get() + " was destroyed meanwhile");
         }
         return pack(named, key, target,
-                random.nextInt(PackName.SHARED, Integer.MAX_VALUE));
+                random.nextInt(PackName.SHARED, Integer.MAX_VALUE), owner.epoch());
     }
 
     /** The attempt of a copy of what stands elsewhere under the same key. */
     Attempt copy(Target target, CloudKey key) {
-        return new Attempt(1, owner.get(), target.bucket(), target.bucketKey(key));
+        return new Attempt(1, owner.epoch(), target.bucket(), target.bucketKey(key));
     }
 
     /** The attempt of an object that travels alone: under its own name, if the layout has such and it can stand there. */
     Attempt next(Intent intent, Candidates.ContainerEntry container, Target target, Target.Layout layout, int number)
-            throws CloudException, IOException {
+            throws CloudException, IOException, ObjectStoreException {
+        Epoch epoch = owner.epoch(container.ref());
         Optional<CloudKey> own = switch (layout) {
             case PACKS -> Optional.empty();
             case NATIVE -> new NativeName(container.name(), intent.generation().key()).cloudKey();
         };
         return own.isPresent()
-                ? new Attempt(number, owner.get(), target.bucket(), target.bucketKey(own.get()))
-                : pack(intent.id(), target.keys().of(container.account()), target, number);
+                ? new Attempt(number, epoch, target.bucket(), target.bucketKey(own.get()))
+                : pack(intent.id(), target.keys().of(container.account()), target, number, epoch);
     }
 
-    private Attempt pack(IntentId named, Optional<EncryptionKey> key, Target target, int number) {
+    private Attempt pack(IntentId named, Optional<EncryptionKey> key, Target target, int number, Epoch epoch) {
         var name = new PackName(cluster.toString(), key.map(EncryptionKey::newDataKey), DAY.format(clock.instant()),
                 named.value(), number);
-        return new Attempt(number, owner.get(), target.bucket(), target.bucketKey(name.key()));
+        return new Attempt(number, epoch, target.bucket(), target.bucketKey(name.key()));
     }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
@@ -21,6 +22,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.ContainerBackups;
@@ -68,7 +70,7 @@ public final class RetentionKeeper {
 
     /** What is read of the directory. */
     public record Directory(Candidates candidates, RemoteObjects objects, ContainerBackups backups,
-            FormatLevels levels) {}
+            FormatLevels levels, Peers peers) {}
 
     /** What a complete walk has covered. */
     private record Walked(long change, Set<String> targets) {}
@@ -99,7 +101,7 @@ public final class RetentionKeeper {
 
     /** Where retention is not carried into a target. */
     public RetentionGaps gaps() {
-        return new RetentionGaps(directory.objects(), targets, locks, this::locking);
+        return new RetentionGaps(directory.objects(), targets, locks, () -> locking(_ -> true));
     }
 
     /** A lock cannot be taken back, so none is set while the way back to the previous release is open. */
@@ -179,7 +181,7 @@ public final class RetentionKeeper {
         List<ContainerRef> found = targets.names().stream().flatMap(name -> targets.find(name).stream())
                 .allMatch(target -> target.store().identity().isFolder())
                         ? List.of()
-                        : locking().stream().map(ContainerEntry::ref).toList();
+                        : locking(bucket -> !directory.peers().isElsewhere(bucket)).stream().map(ContainerEntry::ref).toList();
         buckets.keySet().retainAll(new HashSet<>(found));
         found.forEach(container -> buckets.computeIfAbsent(container, _ -> new Bucket()));
         for (Bucket bucket : buckets.values()) {
@@ -190,11 +192,11 @@ public final class RetentionKeeper {
         }
     }
 
-    private List<ContainerEntry> locking() throws ObjectStoreException {
+    private List<ContainerEntry> locking(Predicate<ContainerRef> wanted) throws ObjectStoreException {
         List<ContainerEntry> locking = new ArrayList<>();
         List<ContainerEntry> page = directory.candidates().containers(Optional.empty(), CONTAINERS);
         while (!page.isEmpty()) {
-            for (ContainerEntry container : page) {
+            for (ContainerEntry container : page.stream().filter(entry -> wanted.test(entry.ref())).toList()) {
                 try {
                     directory.objects().lastChangeIfLocking(container.ref()).ifPresent(_ -> locking.add(container));
                 } catch (ObjectStoreException e) {

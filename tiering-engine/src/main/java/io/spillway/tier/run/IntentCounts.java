@@ -40,7 +40,11 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
         var counting = new Counting(run, new LinkedHashMap<>(), new LinkedHashMap<>());
         GovernedContainers.each(candidates, container -> GovernedContainers.governs(run.policy(), container),
                 Optional.empty(), container -> {
-                    counting.container(container, transitions);
+                    try {
+                        counting.container(container, transitions);
+                    } catch (ObjectStoreException.Unavailable _) {
+                        // The run reports the bucket as passed over, and does not settle.
+                    }
                     return true;
                 });
         return new IntentCounts(counting.byRule(), counting.givenUp());

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -35,11 +36,13 @@ public final class PolicyGate implements CommitGate {
     private final PolicyVersions versions;
     private final Candidates candidates;
     private final Targets targets;
+    private final Peers peers;
     private final Clock clock;
     /** Requests that are paused: as many as people have made and not let go on. */
     private volatile Set<String> held = Set.of();
 
-    public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Clock clock) {
+    public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Peers peers, Clock clock) {
+        this.peers = peers;
         this.targets = targets;
         this.versions = versions;
         this.candidates = candidates;
@@ -48,6 +51,7 @@ public final class PolicyGate implements CommitGate {
 
     @Override
     public Map<Intent, String> objections(List<Intent> intents) throws ObjectStoreException {
+        peers.awaitRoot();
         Map<Intent, String> objections = new HashMap<>();
         Optional<ContainerEntry> container = candidates.container(intents.getFirst().container());
         List<Optional<Candidate>> current = candidates.current(intents.getFirst().container(),
@@ -76,6 +80,7 @@ public final class PolicyGate implements CommitGate {
 
     /** Whether a rule that is in force now holds or recalls an object whose local bytes are about to be deleted. */
     public Optional<Stay> stay(Intent moved) throws ObjectStoreException {
+        peers.awaitRoot();
         Optional<ContainerEntry> container = candidates.container(moved.container());
         Optional<PolicyVersion> version = container.flatMap(entry -> asking(entry, moved.cause()));
         Optional<Candidate> candidate = version.isPresent() ? current(moved) : Optional.empty();
@@ -86,6 +91,7 @@ public final class PolicyGate implements CommitGate {
 
     /** Whether {@link #stay} is worth asking for what moved as this did. Most policies have no rule that keeps anything. */
     public boolean mayStay(Intent moved) throws ObjectStoreException {
+        peers.awaitRoot();
         return candidates.container(moved.container()).flatMap(entry -> asking(entry, moved.cause())).isPresent();
     }
 

@@ -20,6 +20,10 @@ public interface PolicyVersions {
     /** Whether this release refuses the policy's text: then all that it governs is held until it is corrected. */
     boolean isFrozen(String policy);
 
+    default boolean isPaused(String policy) {
+        return false;
+    }
+
     /** What a move to a target costs; empty if nobody has said. */
     default Optional<MovePrice> price(String target) {
         return Optional.empty();

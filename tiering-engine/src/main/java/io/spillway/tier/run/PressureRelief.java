@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -89,13 +90,19 @@ public final class PressureRelief {
         }
     }
 
+    /** Bytes that this node has released, and that still take room. */
+    public synchronized long undeleted() {
+        forget(time.instant());
+        return released.stream().mapToLong(Released::bytes).sum();
+    }
+
     /** Those whose files are deleted by now. */
     private void forget(Instant now) {
         released.removeIf(one -> one.at().plus(pool.lag()).isBefore(now));
     }
 
     /** The same run, with the rules that make room now. */
-    public synchronized RunRequest apply(RunRequest request) throws ObjectStoreException {
+    public synchronized RunRequest apply(RunRequest request, LongSupplier releasedElsewhere) throws ObjectStoreException {
         Policy policy = request.policy().policy();
         Map<String, Pressure> pressures = new LinkedHashMap<>();
         for (Rule rule : policy.rules()) {
@@ -112,7 +119,7 @@ public final class PressureRelief {
         if (on.isEmpty()) {
             return request;
         }
-        long leaving = leaving();
+        long leaving = leaving() + releasedElsewhere.getAsLong();
         Map<String, Coldest> chosen = new LinkedHashMap<>();
         pressures.forEach((rule, pressure) -> {
             if (on.contains(rule)) {
@@ -157,8 +164,7 @@ public final class PressureRelief {
     /** Bytes that will be free soon, or were released and are not deleted yet. */
     private long leaving() throws ObjectStoreException {
         Instant now = time.instant();
-        forget(now);
-        long bytes = released.stream().mapToLong(Released::bytes).sum();
+        long bytes = undeleted();
         Optional<ContainerRef> after = Optional.empty();
         List<ContainerRef> page = transitions.containersWithOpenIntents(after, CONTAINERS);
         while (!page.isEmpty()) {

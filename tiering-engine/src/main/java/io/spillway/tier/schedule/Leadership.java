@@ -2,15 +2,19 @@ package io.spillway.tier.schedule;
 
 import java.util.Optional;
 
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
+import io.spillway.tier.journal.BucketEpochs;
 
 /** Whether this node is the one that runs the engine, and under which epoch. */
-public interface Leadership {
+public interface Leadership extends BucketEpochs {
     /** Whether it is this one. */
     boolean isOurs();
 
-    /** With a term that nobody had before this turn. */
-    Epoch epoch();
+    /** With several metadata groups, {@link #isOurs} is about the root, and each group's leader works on its buckets. */
+    default Peers peers() {
+        return Peers.NONE;
+    }
 
     /** Where people find this node among the others; empty if it is alone. */
     default Optional<String> place() {

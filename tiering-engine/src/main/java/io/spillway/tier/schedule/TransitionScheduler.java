@@ -224,6 +224,15 @@ public final class TransitionScheduler {
     }
 
     private Progress runBatch(List<Intent> batch, Runnable partDone) {
+        if (turn.peers().isElsewhere(batch.getFirst().container())) {
+            return new Progress.Waiting("another node leads the bucket's group now");
+        }
+        try {
+            // Policies, budgets and rate limits are the root's.
+            turn.peers().awaitRoot();
+        } catch (ObjectStoreException e) {
+            return new Progress.Waiting(String.valueOf(e.getMessage()));
+        }
         return switch (batch.getFirst().movement()) {
             case Movement.Tier _ -> {
                 clients.await(batch.size() > 1,

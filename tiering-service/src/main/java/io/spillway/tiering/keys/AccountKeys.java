@@ -28,6 +28,7 @@ import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.cluster.directory.SealedSecret;
@@ -62,6 +63,12 @@ public final class AccountKeys {
     private final List<Path> damaged = new CopyOnWriteArrayList<>();
     private volatile Optional<Recovery> recovery;
     private final Spread spread;
+    private volatile Optional<Peers.Service<KeyCalls>> root = Optional.empty();
+
+    interface KeyCalls {
+        /** Returns the key's ID, once a majority of the nodes has the key. */
+        String create(String owner) throws IOException;
+    }
 
     /** Has other nodes get the files of this one. */
     @FunctionalInterface
@@ -300,8 +307,22 @@ public final class AccountKeys {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
+    /** Has the root's leader create the keys for targets: nodes that sent each other new keys would wait for each other's lock. */
+    public AccountKeys createdAtRoot(Peers peers) {
+        root = Optional.of(peers.register(KeyCalls.class, owner -> findOrCreate(owner).key().id()));
+        return this;
+    }
+
     /** The key of an account or of the namespace, made when it is first asked for. */
-    synchronized Kept of(String owner) throws IOException {
+    Kept of(String owner) throws IOException {
+        if (root.isPresent() && keys.values().stream().noneMatch(kept -> kept.owner().equals(owner))
+                && root.get().atRoot(node -> node.create(owner)).filter(id -> !keys.containsKey(id)).isPresent()) {
+            throw new IOException("a new encryption key has not reached this node yet");
+        }
+        return findOrCreate(owner);
+    }
+
+    private synchronized Kept findOrCreate(String owner) throws IOException {
         Optional<Kept> known = keys.values().stream().filter(kept -> kept.owner().equals(owner))
                 .min(Comparator.comparing(kept -> kept.key().id()));
         return known.isPresent()

@@ -320,6 +320,7 @@ public final class PolicyRegistry implements PolicyVersions {
         return records.list().stream().flatMap(record -> newest(record.policy()).stream()).toList();
     }
 
+    @Override
     public boolean isPaused(String policy) {
         return pausedSince(policy).isPresent();
     }

@@ -20,6 +20,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.Intent;
@@ -49,6 +50,7 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     private final Transitions transitions;
     private final Path file;
     private final Clock clock;
+    private final Peers.Service<MoveCounts> others;
     /** By target: as many as there are targets. */
     private final Map<String, Moves> sinceStart = new TreeMap<>();
     /** Taken from the counts since the start, it leaves those of today. */
@@ -57,13 +59,18 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     /** Whether there are counts that the file lacks; then it is written soon. */
     private boolean unkept;
 
+    interface MoveCounts {
+        Map<String, Moves> today();
+    }
+
     /** Goes on with the day that the file tells of, if that is today. */
-    public MeteredTransitions(Transitions transitions, Path file, Clock clock) {
+    public MeteredTransitions(Transitions transitions, Path file, Clock clock, Peers peers) {
         this.transitions = transitions;
         this.file = file;
         this.clock = clock;
         this.day = LocalDate.now(clock);
         read();
+        this.others = peers.register(MoveCounts.class, this::today);
     }
 
     private void read() {
@@ -141,6 +148,13 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         sinceStart.forEach((target, moves) -> today.put(target,
                 moves.minus(before.getOrDefault(target, Moves.NONE))));
         return today;
+    }
+
+    /** Today's counts of all nodes that answer. */
+    public Map<String, Moves> todayInCluster() {
+        Map<String, Moves> sum = today();
+        others.atOthers(MoveCounts::today).forEach(node -> node.forEach((target, moves) -> sum.merge(target, moves, Moves::plus)));
+        return sum;
     }
 
     @Override

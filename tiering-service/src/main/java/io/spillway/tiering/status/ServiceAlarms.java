@@ -13,6 +13,7 @@ import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.NodeReport;
 import io.spillway.cluster.api.view.ClusterView.VolumeReport;
+import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmBook;
 
@@ -46,12 +47,14 @@ public final class ServiceAlarms implements AutoCloseable {
                 .collect(Collectors.toSet());
         for (NodeReport node : status.nodes()) {
             String subject = "node " + node.node();
-            if (node.isSilent()) {
+            if (node.isSilent() && status.nodes().size() > GroupPlanner.GROUP_SIZE) {
+                // Quorums are per group, and a group that loses one has its own alarm.
+                raiseIfChanged.accept(subject, "does not answer; spillway cluster status shows how many more may fail."
+                        + " Start it, or if it is lost: spillway cluster replace " + node.node());
+            } else if (node.isSilent()) {
                 int more = (status.nodes().size() - 1) / 2 - silent.size();
                 raiseIfChanged.accept(subject, "does not answer. "
-                        + (more > 0
-                                ? "Others do its work"
-                                : more == 0
+                        + (more == 0
                                         ? "If one more fails, nothing can be written or read until it is back"
                                         : "Nothing can be written or read until it is back")
                         + ". Start it, or if it is lost: spillway cluster "

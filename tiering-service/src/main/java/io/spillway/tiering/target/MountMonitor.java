@@ -82,13 +82,11 @@ public final class MountMonitor implements AutoCloseable {
         updateAlarm(folders);
         lacking = lacks > 0 ? lacking + 1 : 0;
         resting = Math.max(0, resting - 1);
-        if (lacking < SURE_AFTER || resting > 0 || !directory.leads()) {
-            return;
-        }
-        List<NodeId> better = directory.members().stream().map(member -> GroupMember.nodeOf(member.name()))
+        List<NodeId> better = lacking < SURE_AFTER ? List.of() : directory.members().stream().map(member -> GroupMember.nodeOf(member.name()))
                 .filter(node -> conscience.reaches(node) && conscience.mark(node).isEmpty() && toldBy(node) < lacks)
                 .toList();
-        if (!better.isEmpty()) {
+        directory.groups().mayLead(better.isEmpty());
+        if (!better.isEmpty() && resting == 0 && directory.leads()) {
             LOG.warn(
                     "the folder of a target is not mounted on this node, so it gives up leadership. Mount it here too");
             resting = REST;

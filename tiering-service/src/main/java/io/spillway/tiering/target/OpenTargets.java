@@ -1,6 +1,8 @@
 package io.spillway.tiering.target;
 
 import io.spillway.cluster.api.name.NamespaceName;
+import java.util.stream.Stream;
+import io.spillway.cluster.api.schedule.Peers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -52,6 +54,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
     private final ClusterId cluster;
     private final AccountKeys keys;
     private final TargetBudget budget;
+    private final ClusterPace clusterPace;
+    private final Peers.Service<TargetUse> others;
     private final InstantSource clock;
     private final Function<NamespaceName, Optional<UUID>> otherSite;
     /** As many as there are targets. */
@@ -81,7 +85,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     /** @param otherSite the cluster of the other site of a pair, if there is one */
-    public OpenTargets(TargetRecords records, TargetProviders providers, ClusterId cluster, AccountKeys keys,
+    public OpenTargets(Peers peers, TargetRecords records, TargetProviders providers, ClusterId cluster, AccountKeys keys,
             TargetBudget budget, InstantSource clock, Function<NamespaceName, Optional<UUID>> otherSite) {
         this.otherSite = otherSite;
         this.budget = budget;
@@ -90,6 +94,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
         this.cluster = cluster;
         this.keys = keys;
         this.clock = clock;
+        this.clusterPace = new ClusterPace(peers);
+        this.others = peers.register(TargetUse.class, this::use);
     }
 
     /** The engine moves and removes nothing in a target that is another site's, so that is not there for it. */
@@ -291,7 +297,25 @@ public final class OpenTargets implements Targets, AutoCloseable {
      * @param held how long calls have waited for the target's pace
      * @param sent bytes of objects that were moved there
      */
-    public record Use(CloudUsage calls, Duration held, Compression.Sent sent) {}
+    public record Use(CloudUsage calls, Duration held, Compression.Sent sent) {
+        Use plus(Use other) {
+            var sum = new HashMap<>(calls.calls());
+            other.calls.calls().forEach((operation, more) -> sum.merge(operation, more,
+                    (a, b) -> new CloudUsage.Calls(a.made() + b.made(), a.failed() + b.failed(), a.bytes() + b.bytes())));
+            return new Use(new CloudUsage(sum), held.plus(other.held),
+                    new Compression.Sent(sent.before() + other.sent.before(), sent.after() + other.sent.after()));
+        }
+    }
+
+    interface TargetUse {
+        Optional<Use> use(String name);
+    }
+
+    /** The sum over all nodes that answer. */
+    public Optional<Use> useInCluster(String name) {
+        return Stream.concat(Stream.of(use(name)), others.atOthers(node -> node.use(name)).stream()).flatMap(Optional::stream)
+                .reduce(Use::plus);
+    }
 
     /** Empty if it has not been opened. */
     public Optional<Use> use(String name) {
@@ -330,7 +354,10 @@ public final class OpenTargets implements Targets, AutoCloseable {
                         : compresses ? Compression.on() : Compression.off();
                 TargetRateLimit pace = TargetRateLimit.of(record.get().settings());
                 PacedCloudStore paced = new PacedCloudStore(store, () -> pace.at(clock.instant()),
-                        (bytes, calls) -> budget.use(name, pace.zone(), bytes, calls));
+                        (bytes, calls) -> {
+                            budget.use(name, pace.zone(), bytes, calls);
+                            clusterPace.await(name, () -> pace.at(clock.instant()), bytes, calls);
+                        });
                 TargetRecord found = record.get();
                 known = new Opened(found, store, paced,
                         new TargetKeys(keys, paced, () -> confirm(found, paced), cluster, found.name(),

@@ -219,6 +219,17 @@ public final class TargetBudget implements AutoCloseable {
         }).collect(Collectors.joining("\n"));
     }
 
+    /** Lets the other nodes see what this one has used, also when it then goes idle. */
+    public void publish() {
+        String text;
+        synchronized (this) {
+            text = text();
+        }
+        if (!texts.find(own).orElse("").equals(text)) {
+            keep(text);
+        }
+    }
+
     private void keep(String text) {
         try {
             texts.keep(own, text);

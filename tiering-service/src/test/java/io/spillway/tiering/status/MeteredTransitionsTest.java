@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.transition.Transitions.Advance;
@@ -25,7 +26,7 @@ class MeteredTransitionsTest {
     Path folder;
 
     private MeteredTransitions at(Instant now) {
-        return new MeteredTransitions(journal, folder.resolve("moved-today"), Clock.fixed(now, ZoneOffset.UTC));
+        return new MeteredTransitions(journal, folder.resolve("moved-today"), Clock.fixed(now, ZoneOffset.UTC), Peers.NONE);
     }
 
     @Test

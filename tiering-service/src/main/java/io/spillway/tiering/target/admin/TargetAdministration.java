@@ -587,4 +587,8 @@ public final class TargetAdministration {
                 open.rest(record.name()),
                 open.use(record.name()), providers.details(record));
     }
+
+    public Optional<OpenTargets.Use> useInCluster(String name) {
+        return open.useInCluster(name);
+    }
 }

@@ -102,7 +102,8 @@ final class DirectoryCandidates implements Candidates {
 
     @Override
     public boolean anyLifecycle() {
-        return !group.index().withLifecycle(Optional.empty(), 1).isEmpty();
+        return group.only().map(only -> !only.files().index().withLifecycle(Optional.empty(), 1).isEmpty())
+                .orElseGet(new MergedWork(group)::anyLifecycle);
     }
 
     @Override

@@ -138,6 +138,11 @@ final class GroupService implements NodeCall.Service, NodeCalls {
 
     private record Leader(DirectoryGroup group, Groups groups) implements LeaderCalls {
         @Override
+        public String name() {
+            return group.name();
+        }
+
+        @Override
         public long applied() {
             return group.appliedIndex();
         }

@@ -79,6 +79,25 @@ public final class Groups {
                 .collect(Collectors.toMap(Map.Entry::getKey, replica -> replica.getValue().term()));
     }
 
+    /** Finds the node that leads a group, and waits for an election if need be. */
+    public NodeId leaderOf(int group) throws IOException {
+        if (router.leads(group)) {
+            return GroupMember.nodeOf(root.others().self().name());
+        }
+        LeaderCalls leader = root.remote(group).leader(RemoteGroup.DOWN_AFTER);
+        try {
+            return GroupMember.nodeOf(leader.name());
+        } catch (IOException _) {
+            // The failed call has started the search for the next leader.
+            return GroupMember.nodeOf(leader.name());
+        }
+    }
+
+    /** How often a move of the bucket has begun. */
+    public long movesOf(ContainerRef bucket) {
+        return root.home(bucket).move();
+    }
+
     /** Tells the balancer whether this node can do a leader's work. */
     public void mayLead(boolean fit) {
         mayLead = fit;

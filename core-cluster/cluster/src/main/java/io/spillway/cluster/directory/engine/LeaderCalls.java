@@ -15,6 +15,9 @@ interface LeaderCalls {
     /** The last entry that was applied. */
     long applied() throws IOException;
 
+    /** The leader's name as a member. */
+    String name() throws IOException;
+
     /** @param known the version of an earlier answer of this group */
     Settings settings(ContainerRef bucket, long known) throws IOException;
 

@@ -62,6 +62,12 @@ final class MergedWork implements WorkQueries {
         return home.phase() == BucketHome.Phase.SETTLED && ask(home.group(), index -> index.isDrained(ref)).orElse(false);
     }
 
+    /** Only groups that answer count: a run for the others could do nothing but raise a false alarm. */
+    boolean anyLifecycle() {
+        return router.root().map().groups().stream().map(Group::id).filter(router::lists)
+                .anyMatch(group -> ask(group, index -> !index.withLifecycle(Optional.empty(), 1).isEmpty()).orElse(false));
+    }
+
     private List<ContainerRef> page(BiFunction<WorkQueries, Optional<ContainerRef>, List<ContainerRef>> query,
             Optional<ContainerRef> after, int limit) {
         return router.page(last -> {

@@ -1,0 +1,106 @@
+package io.spillway.cluster.api.schedule;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+
+/**
+ * How background work is divided among the nodes of a cluster with several metadata groups. With one group, its leader does all
+ * work and no call leaves the node; the defaults describe that case.
+ */
+public interface Peers {
+    Peers NONE = new Peers() {
+    };
+
+    /** Whether there are several groups. */
+    default boolean isSpread() {
+        return false;
+    }
+
+    /** Whether there are several groups, and this node does not lead the bucket's. */
+    default boolean isElsewhere(ContainerRef bucket) {
+        return false;
+    }
+
+    default int groupOf(ContainerRef bucket) {
+        return 0;
+    }
+
+    /** The groups that this node leads, with their Raft terms; empty with one group. */
+    default Map<Integer, Long> led() {
+        return Map.of();
+    }
+
+    default long rootTerm() {
+        return 0;
+    }
+
+    /** Waits until this node knows all acknowledged changes of policies, targets and settings. */
+    default void awaitRoot() throws ObjectStoreException.Unavailable {}
+
+    /** Does what another node has asked for, with current settings, and on a platform thread since it works on files. */
+    default <T> T work(Callable<T> work) throws IOException {
+        var task = new FutureTask<>(() -> {
+            awaitRoot();
+            return work.call();
+        });
+        Thread.ofPlatform().daemon().name("peer-work").start(task);
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException defect) {
+                throw defect;
+            }
+            throw new IOException(Objects.requireNonNull(e.getCause()).getMessage(), e);
+        } catch (InterruptedException _) {
+            task.cancel(true);
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the node is stopping");
+        }
+    }
+
+    /** Lets other nodes call {@code own}. The interface's methods take and return plain records, and may be called twice. */
+    default <S> Service<S> register(Class<S> calls, S own) {
+        return new Service<>() {
+        };
+    }
+
+    @FunctionalInterface
+    interface Call<S, T> {
+        T on(S node) throws IOException;
+    }
+
+    /** One interface on the other nodes. A call ends when its node falls silent. */
+    interface Service<S> {
+        Duration BRIEF = Duration.ofSeconds(2);
+
+        /** Calls the leader of the bucket's group, through a failover. Empty if the work is this node's. */
+        default <T> Optional<T> atLeader(ContainerRef bucket, Call<S, T> call) throws IOException {
+            return Optional.empty();
+        }
+
+        /** Calls the root's leader. Empty if the work is this node's. */
+        default <T> Optional<T> atRoot(Call<S, T> call) throws IOException {
+            return Optional.empty();
+        }
+
+        /** Calls all other nodes in parallel, and leaves out those that fail. */
+        default <T> List<T> atOthers(Duration timeout, Call<S, T> call) {
+            return List.of();
+        }
+
+        default <T> List<T> atOthers(Call<S, T> call) {
+            return atOthers(BRIEF, call);
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.spillway.membership;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.IntSupplier;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.engine.Groups;
+import io.spillway.cluster.directory.topology.GroupMap;
+
+
+/** Divides background work by the leaders of the metadata groups. */
+record GroupPeers(ClusterMembership membership) implements Peers {
+    /** Scanning or backing up a large bucket takes hours. */
+    private static final Duration LONGEST_CALL = Duration.ofDays(1);
+    private static final Duration CHECK = Duration.ofMillis(500);
+    private static final int ATTEMPTS = 3;
+
+    private Groups groups() {
+        return membership.cluster().directory().groups();
+    }
+
+    @Override
+    public boolean isSpread() {
+        return groups().isSpread();
+    }
+
+    @Override
+    public boolean isElsewhere(ContainerRef bucket) {
+        return isSpread() && !membership.cluster().directory().leads(bucket);
+    }
+
+    @Override
+    public int groupOf(ContainerRef bucket) {
+        return groups().groupOf(bucket);
+    }
+
+    @Override
+    public Map<Integer, Long> led() {
+        return isSpread() ? groups().led() : Map.of();
+    }
+
+    @Override
+    public long rootTerm() {
+        return membership.term();
+    }
+
+    @Override
+    public void awaitRoot() throws ObjectStoreException.Unavailable {
+        if (isSpread()) {
+            membership.cluster().directory().awaitCurrent();
+        }
+    }
+
+    @Override
+    public <S> Peers.Service<S> register(Class<S> calls, S own) {
+        String route = "/peers/" + calls.getSimpleName();
+        membership.routes().register(route, request -> RemoteCalls.serve(calls, own, request));
+        return new Peers.Service<>() {
+            @Override
+            public <T> Optional<T> atLeader(ContainerRef bucket, Call<S, T> call) throws IOException {
+                return callLeader(() -> groupOf(bucket), node -> call.on(client(node, LONGEST_CALL)));
+            }
+
+            @Override
+            public <T> Optional<T> atRoot(Call<S, T> call) throws IOException {
+                return callLeader(() -> GroupMap.ROOT, node -> call.on(client(node, LONGEST_CALL)));
+            }
+
+            @Override
+            public <T> List<T> atOthers(Duration timeout, Call<S, T> call) {
+                return isSpread() ? membership.routes().askOthers(node -> call.on(client(node, timeout))) : List.of();
+            }
+
+            private S client(NodeId node, Duration timeout) {
+                return RemoteCalls.client(calls,
+                        request -> whileReachable(node, () -> membership.routes().call(node, route, request, timeout)));
+            }
+        };
+    }
+
+    /** A failed call is repeated only at another leader. */
+    private <T> Optional<T> callLeader(IntSupplier group, Call<NodeId, T> call) throws IOException {
+        NodeId leader = isSpread() ? groups().leaderOf(group.getAsInt()) : membership.self();
+        for (int attempt = 1; !leader.equals(membership.self()); attempt++) {
+            try {
+                return Optional.of(call.on(leader));
+            } catch (IOException | UncheckedIOException e) {
+                NodeId failed = leader;
+                leader = groups().leaderOf(group.getAsInt());
+                if (attempt == ATTEMPTS || leader.equals(failed)) {
+                    throw new IOException("node " + failed + ": " + e.getMessage(), e);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private byte[] whileReachable(NodeId node, Callable<byte[]> call) throws IOException {
+        var task = new FutureTask<>(call);
+        Thread thread = Thread.startVirtualThread(task);
+        try {
+            while (!thread.join(CHECK)) {
+                if (!membership.cluster().conscience().reaches(node)) {
+                    throw new IOException("it does not answer");
+                }
+            }
+            return task.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the call was cancelled");
+        } finally {
+            task.cancel(true);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.spillway.membership;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeCall;
+import io.spillway.cluster.link.RefusedCall;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The routes that features add to the cluster port, and the calls to them on other nodes. */
+public final class NodeRoutes {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRoutes.class);
+
+    private final ClusterMembership membership;
+    private final Map<String, UnaryOperator<byte[]>> handlers = new ConcurrentHashMap<>();
+
+    NodeRoutes(ClusterMembership membership) {
+        this.membership = membership;
+    }
+
+    public void register(String route, UnaryOperator<byte[]> handler) {
+        handlers.put(route, handler);
+    }
+
+    public void registerText(String route, UnaryOperator<String> handler) {
+        register(route, query -> handler.apply(new String(query, StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8));
+    }
+
+    void serve(NodeCall call, NodeCall.Service otherwise) throws IOException {
+        UnaryOperator<byte[]> handler = handlers.get(call.path());
+        if (handler == null) {
+            otherwise.serve(call);
+            return;
+        }
+        try {
+            call.answer(200, handler.apply(ClusterMembership.body(call)));
+        } catch (UncheckedIOException e) {
+            throw new RefusedCall(RefusedCall.FAILED, String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
+        }
+    }
+
+    /** A node that is starting, or whose release lacks the route, refuses the call. */
+    public byte[] call(NodeId node, String route, byte[] request, Duration timeout) throws IOException {
+        NodeAddress address = membership.cluster().directory().members().stream()
+                .filter(member -> GroupMember.nodeOf(member.name()).equals(node)).map(GroupMember::addressOf).findFirst()
+                .orElseThrow(() -> new IOException("node " + node + " has left the cluster"));
+        return membership.client(address).call("POST", route, request, timeout);
+    }
+
+    /** Collects the texts of this node and of all others that answer, without the empty ones. */
+    public List<String> collect(String route, String query) {
+        byte[] request = query.getBytes(StandardCharsets.UTF_8);
+        return Stream.concat(Stream.ofNullable(handlers.get(route)).map(own -> own.apply(request)),
+                askOthers(node -> call(node, route, request, Peers.Service.BRIEF)).stream())
+                .filter(answer -> answer.length > 0).map(answer -> new String(answer, StandardCharsets.UTF_8)).toList();
+    }
+
+    <T> List<T> askOthers(Peers.Call<NodeId, T> call) {
+        return membership.cluster().directory().members().stream().map(member -> GroupMember.nodeOf(member.name()))
+                .filter(node -> !node.equals(membership.self())).gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, node -> {
+                    try {
+                        return Optional.of(call.on(node));
+                    } catch (IOException | UncheckedIOException e) {
+                        LOG.debug("Node {} does not answer", node, e);
+                        return Optional.<T>empty();
+                    }
+                })).flatMap(Optional::stream).toList();
+    }
+}

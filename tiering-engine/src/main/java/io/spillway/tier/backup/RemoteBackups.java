@@ -1,0 +1,75 @@
+package io.spillway.tier.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.Targets;
+
+/** Has each file backed up by the leader of its group: two nodes that wrote one file's backups would prune each other's. */
+final class RemoteBackups {
+    private final BackupMaker maker;
+    private final Targets targets;
+    private final Peers peers;
+    private final Peers.Service<BackupCalls> others;
+    /** By target. */
+    private final Map<String, NamespaceBackup> namespaces = new ConcurrentHashMap<>();
+
+    interface BackupCalls {
+        /** @param bucket empty for the namespace */
+        Backup backUp(Optional<ContainerRef> bucket, String target) throws IOException;
+    }
+
+    RemoteBackups(BackupMaker maker, Targets targets, Peers peers) {
+        this.maker = maker;
+        this.targets = targets;
+        this.peers = peers;
+        this.others = peers.register(BackupCalls.class, this::serve);
+    }
+
+    /** Empty if the bucket is this node's. */
+    Optional<Backup> bucket(ContainerRef bucket, Target target) throws ObjectStoreException, CloudException {
+        try {
+            return others.atLeader(bucket, node -> node.backUp(Optional.of(bucket), target.name()));
+        } catch (IOException e) {
+            // A failing target ends a full backup; a failing group costs only its buckets.
+            target.ownership().prove();
+            throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), Duration.ofSeconds(5), e);
+        }
+    }
+
+    /** Empty on the root's leader. */
+    Optional<Backup> namespace(Target target) throws IOException {
+        return others.atRoot(node -> node.backUp(Optional.empty(), target.name()));
+    }
+
+    private Backup serve(Optional<ContainerRef> bucket, String name) throws IOException {
+        return peers.work(() -> {
+            Target target = targets.find(name).orElseThrow(() -> new IOException("target " + name + " cannot be opened"));
+            return bucket.isPresent() ? maker.backUpHere(bucket.get(), target)
+                    : namespaces.computeIfAbsent(name, _ -> new NamespaceBackup()).begunAfter(System.nanoTime(), target);
+        });
+    }
+
+    /** Nodes that ask while a backup runs share the next one. */
+    private final class NamespaceBackup {
+        private Optional<Backup> last = Optional.empty();
+        private long begun;
+
+        synchronized Backup begunAfter(long asked, Target target) throws ObjectStoreException, CloudException, IOException {
+            if (last.isEmpty() || begun - asked < 0) {
+                long now = System.nanoTime();
+                last = Optional.of(maker.namespace(target));
+                begun = now;
+            }
+            return last.orElseThrow();
+        }
+    }
+}

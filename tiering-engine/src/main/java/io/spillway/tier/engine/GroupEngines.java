@@ -1,0 +1,222 @@
+package io.spillway.tier.engine;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.alarm.Alarm;
+import io.spillway.tier.run.GovernedContainers;
+import io.spillway.tier.schedule.TransitionScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The engines of all group leaders as one: they are woken, awaited and asked for their alarms together. */
+final class GroupEngines {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupEngines.class);
+    /** Subjects of alarms that only further work on the same buckets clears. */
+    private static final List<String> BUCKET_ALARMS = List.of("backup of bucket ", "old backups in ", "deleted objects in ",
+            "copies of objects in ", "object lock of bucket ", "restores in ");
+    /** With those, all that a group's leader reports. The root's leader derives the rest itself. */
+    private static final List<String> NODE_ALARMS = List.of("target ", "room in ", "object ", "webhook ");
+    /** What a node's last scan may take beyond its limit. */
+    private static final Duration OVERRUN = Duration.ofSeconds(10);
+
+    private final TieringPorts ports;
+    private final EngineParts parts;
+    private final TransitionScheduler transitions;
+    private final Runnable wake;
+    private final Peers peers;
+    private final Peers.Service<EngineCalls> others;
+    private Set<Integer> led = Set.of();
+
+    enum Signal {
+        WAKE, EXPEDITE, RESTORED, TARGETS_CHANGED
+    }
+
+    interface EngineCalls {
+        boolean signal(Signal signal);
+
+        boolean planned(List<ContainerRef> buckets, boolean urgent);
+
+        /** The groups that the node led throughout; empty if work is left in them. */
+        Optional<List<Integer>> settle(String policy, Instant instant, Duration limit) throws IOException;
+
+        boolean releaseEarly(ContainerRef bucket, String prefix) throws IOException;
+
+        long undeleted();
+
+        List<Alarm> alarms();
+    }
+
+    GroupEngines(TieringPorts ports, EngineParts parts, TransitionScheduler transitions, Runnable wake) {
+        this.ports = ports;
+        this.parts = parts;
+        this.transitions = transitions;
+        this.wake = wake;
+        this.peers = ports.node().turn().peers();
+        this.others = peers.register(EngineCalls.class, new Local());
+    }
+
+    void signal(Signal signal) {
+        List<Boolean> _ = others.atOthers(node -> node.signal(signal));
+    }
+
+    /** Follows changes of leadership and of recall jobs, and tells other leaders of new plans. For one thread. */
+    void coordinate() {
+        if (!peers.isSpread()) {
+            return;
+        }
+        Set<Integer> now = peers.led().keySet();
+        if (!now.containsAll(led)) {
+            parts.alarms().standing().stream().filter(alarm -> isAmong(alarm, BUCKET_ALARMS)).map(Alarm::subject)
+                    .forEach(parts.alarms()::clear);
+        }
+        if (!led.containsAll(now)) {
+            parts.watch().ask();
+            wake.run();
+        }
+        led = now;
+        parts.jobs().look();
+        Map<ContainerRef, Boolean> plans = parts.notices().drain();
+        for (List<ContainerRef> buckets : plans.keySet().stream().collect(Collectors.groupingBy(peers::groupOf)).values()) {
+            boolean urgent = buckets.stream().anyMatch(bucket -> plans.getOrDefault(bucket, false));
+            try {
+                Optional<Boolean> _ = others.atLeader(buckets.getFirst(), node -> node.planned(buckets, urgent));
+            } catch (IOException e) {
+                LOG.debug("A leader was not told of new moves, and finds them later", e);
+            }
+        }
+    }
+
+    /** A bucket of the policy whose group has no leader, or changed it meanwhile, is not settled. */
+    boolean settle(String policy, Instant instant, Duration limit) throws ObjectStoreException, InterruptedException {
+        if (!peers.isSpread()) {
+            return transitions.settle(policy, instant, limit);
+        }
+        Map<ContainerRef, Integer> homes = groupsOf(policy);
+        var elsewhere = CompletableFuture.supplyAsync(
+                () -> others.atOthers(limit.plus(OVERRUN), node -> node.settle(policy, instant, limit)), Thread::startVirtualThread);
+        List<Optional<List<Integer>>> answers = new ArrayList<>(List.of(settleLed(policy, instant, limit)));
+        answers.addAll(elsewhere.join());
+        if (answers.stream().anyMatch(Optional::isEmpty)) {
+            return false;
+        }
+        Set<Integer> missing = new HashSet<>(homes.values());
+        answers.forEach(settled -> settled.orElseThrow().forEach(missing::remove));
+        if (!missing.isEmpty()) {
+            // The caller asks again at once.
+            Thread.sleep(Math.min(limit.toMillis(), 1000));
+        }
+        return missing.isEmpty() && groupsOf(policy).equals(homes);
+    }
+
+    private Optional<List<Integer>> settleLed(String policy, Instant instant, Duration limit)
+            throws ObjectStoreException, InterruptedException {
+        Map<Integer, Long> before = peers.led();
+        return transitions.settle(policy, instant, limit) && peers.led().equals(before)
+                ? Optional.of(List.copyOf(before.keySet())) : Optional.empty();
+    }
+
+    private Map<ContainerRef, Integer> groupsOf(String policy) throws ObjectStoreException {
+        Map<ContainerRef, Integer> groups = new HashMap<>();
+        Optional<PolicyVersion> version = ports.policies().newest(policy);
+        // The run of all S3 lifecycles has no version, and may concern any bucket.
+        GovernedContainers.each(ports.directory().candidates(),
+                bucket -> version.isEmpty() || GovernedContainers.governs(version.get(), bucket), Optional.empty(), bucket -> {
+                    groups.put(bucket.ref(), peers.groupOf(bucket.ref()));
+                    return true;
+                });
+        return groups;
+    }
+
+    void releaseEarly(ContainerRef bucket, String prefix) throws ObjectStoreException, InterruptedException {
+        try {
+            if (others.atLeader(bucket, node -> node.releaseEarly(bucket, prefix)).isEmpty()) {
+                transitions.releaseEarly(bucket, prefix);
+            }
+        } catch (IOException e) {
+            throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), Duration.ofSeconds(5), e);
+        }
+    }
+
+    long releasedElsewhere() {
+        return others.atOthers(EngineCalls::undeleted).stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** On the root's leader, with the other leaders' alarms: one for each subject. */
+    List<Alarm> alarms() {
+        Map<String, Alarm> all = new LinkedHashMap<>();
+        parts.alarms().standing().forEach(alarm -> all.put(alarm.subject(), alarm));
+        if (ports.node().turn().isOurs()) {
+            others.atOthers(EngineCalls::alarms).forEach(node -> node.forEach(alarm -> all.putIfAbsent(alarm.subject(), alarm)));
+        }
+        return List.copyOf(all.values());
+    }
+
+    private static boolean isAmong(Alarm alarm, List<String> subjects) {
+        return subjects.stream().anyMatch(alarm.subject()::startsWith);
+    }
+
+    private final class Local implements EngineCalls {
+        @Override
+        public boolean signal(Signal signal) {
+            switch (signal) {
+                case WAKE -> {
+                }
+                case EXPEDITE -> parts.backups().expedite();
+                case RESTORED -> parts.restores().doneElsewhere();
+                case TARGETS_CHANGED -> {
+                    parts.breaker().used().forEach(parts.breaker()::retry);
+                    parts.watch().ask();
+                }
+            }
+            wake.run();
+            return true;
+        }
+
+        @Override
+        public boolean planned(List<ContainerRef> buckets, boolean urgent) {
+            buckets.forEach(parts.journal()::countPlan);
+            return urgent && signal(Signal.WAKE);
+        }
+
+        @Override
+        public Optional<List<Integer>> settle(String policy, Instant instant, Duration limit) throws IOException {
+            return peers.work(() -> settleLed(policy, instant, limit));
+        }
+
+        @Override
+        public boolean releaseEarly(ContainerRef bucket, String prefix) throws IOException {
+            return peers.work(() -> {
+                transitions.releaseEarly(bucket, prefix);
+                return true;
+            });
+        }
+
+        @Override
+        public long undeleted() {
+            return parts.relief().undeleted();
+        }
+
+        @Override
+        public List<Alarm> alarms() {
+            parts.alarms().versions().stream().filter(version -> peers.isElsewhere(version.container())).forEach(parts.alarms()::clear);
+            return peers.led().isEmpty() ? List.of() : parts.alarms().standing().stream()
+                    .filter(alarm -> isAmong(alarm, BUCKET_ALARMS) || isAmong(alarm, NODE_ALARMS)).toList();
+        }
+    }
+}

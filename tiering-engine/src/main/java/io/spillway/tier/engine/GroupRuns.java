@@ -1,0 +1,129 @@
+package io.spillway.tier.engine;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule;
+import io.spillway.tier.run.Expirer;
+import io.spillway.tier.run.GovernedContainers;
+import io.spillway.tier.run.PolicyRun;
+import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs policies. With several groups, the root's leader keeps the run's record and hands one bucket after the other to its leader,
+ * together with the totals so far. So a run has one cursor and one budget, wherever its buckets are.
+ */
+final class GroupRuns {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupRuns.class);
+
+    private final TieringPorts ports;
+    private final EngineParts parts;
+    private final Peers peers;
+    private final LongSupplier releasedElsewhere;
+    private final Runnable wake;
+    private final BooleanSupplier closed;
+    private final Peers.Service<RunCalls> others;
+
+    interface RunCalls {
+        RunReport scan(Scan scan) throws IOException;
+    }
+
+    record Scan(String policy, long version, Instant instant, RunRequest.Reach reach, ContainerEntry bucket, RunReport before,
+            long rootTerm) {}
+
+    private record OneBucket(Optional<ContainerEntry> only, RunReport before, BooleanSupplier wanted) implements RunCourse {
+        @Override
+        public boolean goesOn() {
+            return wanted.getAsBoolean();
+        }
+    }
+
+    GroupRuns(TieringPorts ports, EngineParts parts, LongSupplier releasedElsewhere, Runnable wake, BooleanSupplier closed) {
+        this.ports = ports;
+        this.parts = parts;
+        this.releasedElsewhere = releasedElsewhere;
+        this.wake = wake;
+        this.closed = closed;
+        this.peers = ports.node().turn().peers();
+        this.others = peers.register(RunCalls.class, scan -> peers.work(() -> serve(scan)));
+    }
+
+    RunReport run(RunRequest request, RunCourse course) throws ObjectStoreException {
+        if (!peers.isSpread() || needsRoot(request)) {
+            return runHere(request, course, parts.brakes()::look);
+        }
+        if (course.only().isPresent()) {
+            return scan(request, course.only().get(), course.before(), course);
+        }
+        // An empty run gives the report a row for each rule.
+        var report = new AtomicReference<>(runHere(request, new OneBucket(Optional.empty(), course.before(), () -> false), _ -> {}));
+        GovernedContainers.each(ports.directory().candidates(), bucket -> GovernedContainers.governs(request.policy(), bucket),
+                course.after(), bucket -> {
+                    report.set(scan(request, bucket, report.get(), course));
+                    boolean goesOn = course.goesOn();
+                    if (goesOn) {
+                        course.passed(bucket.name(), report.get());
+                    }
+                    return goesOn;
+                });
+        return report.get();
+    }
+
+    /** Only the root's leader ranks the objects of all buckets by age, and talks to the other site. */
+    private static boolean needsRoot(RunRequest request) {
+        return request.policy().policy().rules().stream().anyMatch(rule -> rule.pressure() != null
+                || rule.then() instanceof Rule.Action.Expire expire && expire.requires().isPresent());
+    }
+
+    private RunReport scan(RunRequest request, ContainerEntry bucket, RunReport before, RunCourse course)
+            throws ObjectStoreException {
+        try {
+            Optional<RunReport> report = others.atLeader(bucket.ref(), node -> node.scan(new Scan(request.policy().policy().name(),
+                    request.policy().number(), request.instant(), request.reach(), bucket, before, peers.rootTerm())));
+            if (report.isPresent()) {
+                parts.brakes().look(bucket);
+                return report.get();
+            }
+        } catch (IOException e) {
+            LOG.info("The leader of bucket {} has not scanned it, so this node does: {}", bucket.name(), e.getMessage());
+        }
+        return runHere(request, new OneBucket(Optional.of(bucket), before, course::goesOn), parts.brakes()::look);
+    }
+
+    private RunReport serve(Scan scan) throws IOException, ObjectStoreException {
+        PolicyVersion policy = inForce(scan).orElseThrow(() -> new IOException("another version of the policy is in force"));
+        BooleanSupplier awaited = () -> !closed.getAsBoolean() && peers.rootTerm() == scan.rootTerm;
+        RunReport report = runHere(new RunRequest(policy, scan.instant, scan.reach), new OneBucket(Optional.of(scan.bucket), scan.before,
+                () -> awaited.getAsBoolean() && !ports.policies().isPaused(scan.policy) && inForce(scan).isPresent()), _ -> {});
+        if (!awaited.getAsBoolean()) {
+            throw new IOException("the node is stopping, or the root has another leader");
+        }
+        return report;
+    }
+
+    private Optional<PolicyVersion> inForce(Scan scan) {
+        return ports.policies().newest(scan.policy).filter(version -> version.number() == scan.version);
+    }
+
+    private RunReport runHere(RunRequest request, RunCourse course, Consumer<ContainerEntry> braked) throws ObjectStoreException {
+        RunReport report = new PolicyRun(ports.directory().candidates(), parts.journal(), ports.targets(),
+                parts.relief().apply(request, releasedElsewhere),
+                parts.spending().allowance(request.policy().policy()), new Expirer(ports.directory().expiry(), ports.copies(),
+                        ports.policies()::newest, ports.directory().time(), braked, request.policy()), course).run();
+        wake.run();
+        return report;
+    }
+}

@@ -1,0 +1,36 @@
+package io.spillway.tier.journal;
+
+import java.util.HashMap;
+import java.util.Map;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.schedule.Peers;
+
+/** The buckets of other nodes in which this node has planned moves. A leader that is not told finds them within ten minutes. */
+public final class PlanNotices {
+    private static final int MAX_PENDING = 10_000;
+
+    private final Peers peers;
+    private Map<ContainerRef, Boolean> pending = new HashMap<>();
+
+    public PlanNotices(Peers peers) {
+        this.peers = peers;
+    }
+
+    void planned(ContainerRef bucket, boolean urgent) {
+        if (peers.isElsewhere(bucket)) {
+            synchronized (this) {
+                if (pending.size() < MAX_PENDING) {
+                    pending.merge(bucket, urgent, Boolean::logicalOr);
+                }
+            }
+        }
+    }
+
+    /** Each bucket, and whether its moves should begin before the next round. */
+    public synchronized Map<ContainerRef, Boolean> drain() {
+        Map<ContainerRef, Boolean> drained = pending;
+        pending = new HashMap<>();
+        return drained;
+    }
+}

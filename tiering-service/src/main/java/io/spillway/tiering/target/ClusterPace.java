@@ -1,0 +1,79 @@
+package io.spillway.tiering.target;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import io.spillway.cloud.api.PacedCloudStore;
+import io.spillway.cluster.api.schedule.Peers;
+/**
+ * Makes a target's rate limits hold for all nodes together. The root's leader keeps one timeline for each limit, and nodes reserve
+ * slices of it. So a busy node gets all that the others leave, and a limit costs at most twenty reservations a second.
+ */
+final class ClusterPace {
+    private static final long SLICE = Duration.ofMillis(50).toNanos();
+
+    private final Peers peers;
+    private final Peers.Service<PaceCalls> root;
+    /** By limit, two for each target: when its timeline is free, and what this node has reserved. */
+    private final Map<String, Long> free = new ConcurrentHashMap<>();
+    private final Map<String, Share> shares = new ConcurrentHashMap<>();
+
+    interface PaceCalls {
+        /** Returns the nanoseconds until the reserved time begins. */
+        long reserve(String limit, long nanos);
+    }
+
+    ClusterPace(Peers peers) {
+        this.peers = peers;
+        this.root = peers.register(PaceCalls.class, this::reserve);
+    }
+
+    private long reserve(String limit, long nanos) {
+        long now = System.nanoTime();
+        return free.merge(limit, now + nanos, (end, _) -> now + Math.max(0, end - now) + nanos) - nanos - now;
+    }
+
+    void await(String target, Supplier<PacedCloudStore.Pace> limits, long bytes, long calls) {
+        if (peers.isSpread()) {
+            PacedCloudStore.Pace pace = limits.get();
+            await(target + " bytes", bytes / pace.bytes());
+            await(target + " calls", calls / pace.calls());
+        }
+    }
+
+    private void await(String limit, double seconds) {
+        try {
+            if (seconds > 0) {
+                TimeUnit.NANOSECONDS.sleep(shares.computeIfAbsent(limit, _ -> new Share()).take(limit, (long) (seconds * 1e9)));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private final class Share {
+        private long credit;
+        private long begins = System.nanoTime();
+
+        synchronized long take(String limit, long nanos) {
+            if (credit < nanos) {
+                long slice = Math.max(SLICE, nanos - credit);
+                Optional<Long> wait;
+                try {
+                    wait = root.atRoot(node -> node.reserve(limit, slice));
+                } catch (IOException _) {
+                    // Without the root no new move begins, and the running ones end at this node's own pace.
+                    wait = Optional.empty();
+                }
+                begins = System.nanoTime() + wait.orElseGet(() -> reserve(limit, slice));
+                credit += slice;
+            }
+            credit -= nanos;
+            return begins - System.nanoTime();
+        }
+    }
+}
