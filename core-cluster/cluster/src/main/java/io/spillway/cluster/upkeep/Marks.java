@@ -42,7 +42,10 @@ public final class Marks {
         List<Conscience.NodeScore> nodes = conscience.nodeScores();
         Function<Mark, Set<String>> marked = mark -> nodes.stream().map(node -> node.node().toString())
                 .filter(node -> conscience.mark(node).filter(mark::equals).isPresent()).collect(Collectors.toSet());
-        return new GroupPlanner.Conditions(marked.apply(new Mark.Draining(true)), marked.apply(new Mark.Locked(0)),
+        Set<String> avoided = new HashSet<>(marked.apply(new Mark.Locked(0)));
+        // A node whose location is not known yet would seem far from all others.
+        nodes.stream().filter(node -> node.facts().equals(NodeFacts.NOTHING)).forEach(node -> avoided.add(node.node().toString()));
+        return new GroupPlanner.Conditions(marked.apply(new Mark.Draining(true)), avoided,
                 nodes.stream().collect(Collectors.toMap(node -> node.node().toString(), node -> node.facts().location())));
     }
 }

@@ -137,8 +137,12 @@ public final class BucketMoves {
         return root.home(bucket).phase() == BucketHome.Phase.SETTLED;
     }
 
+    private boolean isQueued(Request request) {
+        return root.namespace().setting(REQUESTS + request.bucket.value()).equals(Optional.of(Integer.toString(request.to)));
+    }
+
     private boolean isWanted(Request request) {
-        return root.leads() && root.namespace().setting(REQUESTS + request.bucket.value()).equals(Optional.of(Integer.toString(request.to)))
+        return root.leads() && isQueued(request)
                 && root.namespace().byRef(request.bucket).filter(entry -> entry.state() != ContainerEntry.State.DRAINING).isPresent();
     }
 
@@ -151,7 +155,9 @@ public final class BucketMoves {
                 settle(request.bucket);
             }
         }
-        groups.swap(REQUESTS + request.bucket.value(), Integer.toString(request.to), "");
+        if (isQueued(request)) {
+            groups.swap(REQUESTS + request.bucket.value(), Integer.toString(request.to), "");
+        }
     }
 
     private void move(Request request) throws IOException {

@@ -81,7 +81,7 @@ public final class GroupBalancer {
                 replica -> !survey.runs(replica) && (group.members().contains(replica) || !survey.nodes().contains(replica.node()))))
                 .map(Replica::name).collect(Collectors.toSet());
         missingSince.keySet().retainAll(missing);
-        return missing.stream().filter(name -> now - missingSince.computeIfAbsent(name, _ -> now) > replaceAfter.toNanos())
+        return missing.stream().filter(name -> survey.absent().contains(name) || now - missingSince.computeIfAbsent(name, _ -> now) > replaceAfter.toNanos())
                 .collect(Collectors.toSet());
     }
 

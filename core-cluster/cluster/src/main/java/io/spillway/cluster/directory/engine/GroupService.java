@@ -112,10 +112,10 @@ final class GroupService implements NodeCall.Service, NodeCalls {
     }
 
     @Override
-    public List<GroupSurvey.Status> replicas() {
+    public Report replicas() {
         // A replica on a failed disk counts as missing, so that it is replaced.
-        return hosted.all().values().stream().filter(replica -> replica.log().takesProposals())
-                .map(replica -> replica.status(groups.mayLead())).toList();
+        return new Report(hosted.all().values().stream().filter(replica -> replica.log().takesProposals())
+                .map(replica -> replica.status(groups.mayLead())).toList(), hosted.absent());
     }
 
     @Override

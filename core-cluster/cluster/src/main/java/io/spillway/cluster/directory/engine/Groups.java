@@ -118,15 +118,18 @@ public final class Groups {
     /** Asks all nodes side by side. */
     public GroupSurvey survey() {
         Map<String, GroupSurvey.Status> replicas = new ConcurrentHashMap<>();
+        Set<String> absent = ConcurrentHashMap.newKeySet();
         Set<String> answered = map().nodes().stream().gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, node -> {
             try {
-                root.others().node(node.address(), SURVEY_TIMEOUT).replicas().forEach(status -> replicas.put(status.name(), status));
+                NodeCalls.Report report = root.others().node(node.address(), SURVEY_TIMEOUT).replicas();
+                absent.addAll(report.absent());
+                report.running().forEach(status -> replicas.put(status.name(), status));
                 return Optional.of(node.id());
             } catch (IOException _) {
                 return Optional.<String>empty();
             }
         })).flatMap(Optional::stream).collect(Collectors.toSet());
-        return new GroupSurvey(answered, replicas);
+        return new GroupSurvey(answered, replicas, absent);
     }
 
     /** The groups that may get buckets. */
@@ -208,7 +211,7 @@ public final class Groups {
         }
         Optional<Node> survivor = group.replicas().stream().flatMap(replica -> survey.of(replica).stream())
                 .max(Comparator.comparingLong(GroupSurvey.Status::applied)).flatMap(status -> map.node(GroupMap.nodeOf(status.name())));
-        if (survivor.isEmpty() && group.replicas().stream().anyMatch(replica -> map.node(replica.node()).isPresent())) {
+        if (survivor.isEmpty() && group.replicas().stream().anyMatch(replica -> map.node(replica.node()).isPresent() && !survey.absent().contains(replica.name()))) {
             throw new IllegalArgumentException("a node has files of group " + id
                     + " that it has not opened; see its log. To give them up, remove that node");
         }

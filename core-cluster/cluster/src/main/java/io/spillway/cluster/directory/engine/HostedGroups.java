@@ -46,6 +46,7 @@ final class HostedGroups implements AutoCloseable {
     private final Map<Integer, Thread> workers = new ConcurrentHashMap<>();
     /** The members that keep their log until a new replica has joined. */
     private final Map<Integer, CopySources> leases = new ConcurrentHashMap<>();
+    private final Map<Integer, String> absent = new ConcurrentHashMap<>();
     private final List<PeriodicTask> tasks;
     private volatile boolean closed;
 
@@ -102,6 +103,7 @@ final class HostedGroups implements AutoCloseable {
         DirectoryGroup replica = DirectoryGroup.open(settings.withFolder(folders.of(group)),
                 root.isAlone() ? Optional.empty() : Optional.of(root.others().of(group, label(group).name())),
                 Optional.of(root).filter(_ -> group != GroupMap.ROOT), clock, ticks, random);
+        absent.remove(group);
         running.put(group, replica);
         if (closed) {
             stop(group);
@@ -129,6 +131,11 @@ final class HostedGroups implements AutoCloseable {
 
     Map<Integer, DirectoryGroup> all() {
         return Collections.unmodifiableMap(running);
+    }
+
+    /** The members that this node should run and has no files of. */
+    List<String> absent() {
+        return List.copyOf(absent.values());
     }
 
     /** A folder for temporary files that each start empties. */
@@ -191,6 +198,7 @@ final class HostedGroups implements AutoCloseable {
             return;
         }
         if (group.members().contains(own.get())) {
+            absent.put(id, own.get().name());
             throw new IOException(folders.of(id) + " is missing; the group will replace this member");
         }
         OtherMembers others = root.others().of(id, own.get().name());

@@ -7,7 +7,9 @@ import io.spillway.cluster.directory.topology.GroupSurvey;
 
 /** What any node answers about the replicas that it runs. */
 interface NodeCalls {
-    List<GroupSurvey.Status> replicas() throws IOException;
+    Report replicas() throws IOException;
+
+    record Report(List<GroupSurvey.Status> running, List<String> absent) {}
 
     int rootGeneration() throws IOException;
 

@@ -14,8 +14,9 @@ import io.spillway.cluster.directory.topology.GroupMap.Replica;
  *
  * @param nodes those that answered
  * @param replicas those that run, by name
+ * @param absent members whose nodes do not have their files
  */
-public record GroupSurvey(Set<String> nodes, Map<String, Status> replicas) {
+public record GroupSurvey(Set<String> nodes, Map<String, Status> replicas, Set<String> absent) {
     /**
      * @param mayLead false while the replica lacks a file, or its node cannot do a leader's work
      * @param members of a leader whose last change of members is committed; otherwise none

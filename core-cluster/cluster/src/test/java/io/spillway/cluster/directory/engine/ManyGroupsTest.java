@@ -298,6 +298,15 @@ class ManyGroupsTest {
         await("its old root replica to go", () -> !Files.exists(lost.path()));
         awaitBalance();
         assertThat(lost.engine().router().hosted().all()).hasSize(3);
+
+        nodes.running().forEach(node -> node.balance(NEVER));
+        int wiped = lost.engine().router().hosted().all().keySet().iterator().next();
+        Replica before = groups().map().group(wiped).on(lost.member().name()).orElseThrow();
+        lost.close();
+        new GroupFolders(lost.path()).discard(wiped);
+        lost.open();
+        awaitBalance();
+        assertThat(groups().map().group(wiped).members()).doesNotContain(before);
     }
 
     @Test

@@ -53,7 +53,7 @@ class GroupPlannerTest {
                         new GroupSurvey.Status(replica.name(), 1, 1, replica.equals(leader), true, group.wanted())));
                 group.wanted().stream().filter(replica -> !up.contains(replica)).forEach(replica -> lost.add(replica.name()));
             }
-            var survey = new GroupSurvey(racks.keySet().stream().filter(node -> !down.contains(node)).collect(Collectors.toSet()), running);
+            var survey = new GroupSurvey(racks.keySet().stream().filter(node -> !down.contains(node)).collect(Collectors.toSet()), running, Set.of());
             var planner = new GroupPlanner(map, survey, new GroupPlanner.Conditions(leaving, Set.of(), racks), lost);
             GroupMap before = map;
             map = planner.next(() -> rootHoldsBuckets);
