@@ -1,7 +1,17 @@
 package io.spillway.system.cluster;
 
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("faults")
 class SilentNodeIT {

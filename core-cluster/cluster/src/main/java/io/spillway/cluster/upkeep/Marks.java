@@ -1,6 +1,7 @@
 package io.spillway.cluster.upkeep;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Mark;
+import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.topology.GroupPlanner;
 
