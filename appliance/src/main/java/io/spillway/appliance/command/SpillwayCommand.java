@@ -53,6 +53,7 @@ public final class SpillwayCommand {
             new Part("access", AccessCommand::new),
             new Part("backup", BackupCommand::new),
             new Part("restore", RestoreCommand::new),
+            new Part("salvage", SalvageCommand::new),
             new Part("recovery", RecoveryCommand::new), new Part("master-key", MasterKeyCommand::new),
             new Part("namespace", NamespacesCommand::new), new Part("key", KeyCommand::new),
             new Part("cluster", ClusterCommand::new), new Part("services", ServicesCommand::new),

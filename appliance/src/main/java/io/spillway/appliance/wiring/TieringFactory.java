@@ -8,6 +8,7 @@ import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.restore.RemoteRemains;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.view.ClusterView;
@@ -19,6 +20,7 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.engine.TieringPorts;
 import io.spillway.tier.engine.TieringTools;
 import io.spillway.tier.fault.Failpoints;
+import io.spillway.tier.restore.TargetRemains;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tiering.backup.BackupSchedule;
 import io.spillway.tiering.backup.BackupScheduler;
@@ -106,6 +108,11 @@ final class TieringFactory {
     BackupScheduler backups(TieringEngine engine, TargetRecords targets) {
         return shutdown.add("backup scheduler", new BackupScheduler(engine, targets,
                 new BackupSchedule(directory.texts(), configuration.tier().backupInterval(), clock), clock));
+    }
+
+    @Singleton
+    RemoteRemains.Finder remains(OpenTargets targets) {
+        return (bucket, problems) -> new TargetRemains(targets, identity.cluster(), bucket, problems);
     }
 
     @Singleton

@@ -51,6 +51,7 @@ import io.spillway.cluster.encryption.EncryptionSettings;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.erasure.StripeBuffers;
 import io.spillway.cluster.link.NodeCall;
+import io.spillway.cluster.salvage.Salvages;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.cluster.store.ClusterObjectStore;
 import io.spillway.cluster.store.LocalNode;
@@ -111,6 +112,7 @@ public final class ClusterNode implements AutoCloseable {
     private final Repair repair;
     private final Balancer balancer;
     private final VersionRewrites rewrites;
+    private final Salvages salvages;
     private final EncryptionJob encryptionJob;
     private final Verification verification;
     private final ArrivingChunks arriving;
@@ -237,6 +239,7 @@ public final class ClusterNode implements AutoCloseable {
         closing.opened(balancer);
         closing.opened(encryptionJob);
         closing.opened(verification);
+        salvages = closing.opened(new Salvages(directory, local, configuration.directory().resolveSibling("salvage")));
     }
 
     private void look(GroupMember self) {
@@ -348,6 +351,10 @@ public final class ClusterNode implements AutoCloseable {
     /** Reads stored bytes for tiering and replication: an encrypted object yields its ciphertext. */
     public ObjectReader reader(RemoteChunks remote) {
         return readers.apply(remote);
+    }
+
+    public Salvages salvages() {
+        return salvages;
     }
 
     public VersionRewrites rewrites() {

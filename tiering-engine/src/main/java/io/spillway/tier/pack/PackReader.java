@@ -64,6 +64,17 @@ public final class PackReader {
 
     /** Writes the bytes of one metachunk to {@code out}, each block only after its CRC was found right. */
     public void copy(PackLayout.Entry entry, OutputStream out) throws IOException {
+        copy(bytes, entry, out);
+    }
+
+    /** Tells whose a pack is, without reading its other identities: all its entries are of one bucket. */
+    public static PackIdentity firstIdentity(PackBytes bytes) throws IOException {
+        PackFrame frame = PackFrame.read(bytes);
+        return identity(bytes, frame, frame.places().getFirst(), PackFormat.HEADER_BYTES);
+    }
+
+    /** Writes the verified bytes of an entry whose place is known. */
+    public static void copy(PackBytes bytes, PackLayout.Entry entry, OutputStream out) throws IOException {
         int[] crcs = table(bytes, entry.tableOffset(), entry.identity().length(), describe(entry));
         if (!PackFormat.digest(crcs).equals(entry.identity().blocksDigest())) {
             throw new MalformedPackException(describe(entry) + " does not have the block checksums of its identity");

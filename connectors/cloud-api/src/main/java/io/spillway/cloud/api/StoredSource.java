@@ -26,6 +26,11 @@ public record StoredSource(CloudReader target, CloudRef object, long length, Str
         }
     }
 
+    /** Any content as a stream that fails in the same way. */
+    public static InputStream stream(CloudContent content) {
+        return new Body(content);
+    }
+
     private static final class Body extends InputStream {
         private final CloudContent content;
 

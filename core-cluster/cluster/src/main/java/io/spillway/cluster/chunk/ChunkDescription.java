@@ -1,11 +1,13 @@
 package io.spillway.cluster.chunk;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.Fragment;
 import io.spillway.cluster.api.name.AccountName;
@@ -14,6 +16,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.directory.WriteId;
 
 /** What a chunk says of itself, beside its bytes, so that a volume can be understood without the directory. */
@@ -39,6 +42,12 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
      */
     public record Provenance(SortedMap<String, String> lines) {
         public static final Provenance NONE = new Provenance(new TreeMap<>());
+        /** The line with the envelope of ciphertext, or with one of the next two words. Plaintext has none. */
+        public static final String ENCRYPTION = "sse";
+        public static final String KEY_OMITTED = "omitted";
+        public static final String UNKNOWN = "unknown";
+        /** What the attributes of a chunk file leave for the object's key and the envelope together. */
+        private static final int KEY_AND_ENVELOPE_BYTES = 1200;
 
         public Provenance {
             lines = Collections.unmodifiableSortedMap(new TreeMap<>(lines));
@@ -55,6 +64,23 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
         /** @param bytes of the whole object, or of the whole part */
         public Provenance withSize(long bytes) {
             return with("size", Long.toString(bytes));
+        }
+
+        /** @param envelope with the nonce of this part alone */
+        public Provenance encrypted(ObjectKey key, Envelope envelope) {
+            String text = envelope.text();
+            boolean fits = key.utf8().length + text.getBytes(StandardCharsets.UTF_8).length <= KEY_AND_ENVELOPE_BYTES;
+            return with(ENCRYPTION, fits && text.lines().count() == 1 ? text : KEY_OMITTED);
+        }
+
+        /** For stored bytes that are written again as one body, which loses the borders of encrypted parts. */
+        public Provenance ofStored(ObjectKey key, ObjectAttributes attributes) {
+            return Envelope.of(attributes)
+                    .map(envelope -> envelope.nonces().isEmpty() ? encrypted(key, envelope) : with(ENCRYPTION, KEY_OMITTED)).orElse(this);
+        }
+
+        public Provenance perhapsEncrypted() {
+            return with(ENCRYPTION, UNKNOWN);
         }
 
         private Provenance with(String name, String value) {

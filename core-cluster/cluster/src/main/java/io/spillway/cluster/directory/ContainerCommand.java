@@ -634,6 +634,17 @@ public sealed interface ContainerCommand extends Command {
         }
     }
 
+    /**
+     * Gives up a file that no member has intact: each sets its remains aside, and keeps no log for it. The bucket then refuses all
+     * but {@link DropFile}. The leader answers {@link Refusal.ConditionFailed} unless all members have confirmed the loss.
+     */
+    record AbandonFile(ContainerRef container) implements ContainerCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
     /** Starts the journal of changed rows that incremental backups need. */
     record StartJournal(ContainerRef container) implements ContainerCommand {
         @Override

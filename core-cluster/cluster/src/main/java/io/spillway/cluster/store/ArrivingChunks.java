@@ -99,7 +99,7 @@ public final class ArrivingChunks implements AutoCloseable {
                 keep(container, place, begin, piece, writer.seal(new MetachunkWriter.Place(
                         new ChunkOwner(container.account(), container.name(), container.ref(), piece.key(), write),
                         new ChunkPosition(0, piece.index()), policy.name(), piece.offset(),
-                        Provenance.of(version).withSize(piece.size()))));
+                        Provenance.of(version).withSize(piece.size()).perhapsEncrypted())));
             }
         }
         return end;

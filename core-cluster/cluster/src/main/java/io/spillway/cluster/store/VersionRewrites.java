@@ -84,7 +84,7 @@ public final class VersionRewrites {
     private BodyWriter.Order order(ContainerName bucket, ObjectHead head, VersionId version, Optional<BodyKey> key)
             throws ObjectStoreException {
         return new BodyWriter.Order(node.storagePolicy(bucket, head.storagePolicy()), 0, Set.of(), Long.MAX_VALUE,
-                Provenance.of(version), key);
+                Provenance.of(version).ofStored(head.key(), head.attributes()), key);
     }
 
     private ContainerCommand.CommitObject commit(PendingWrite write, VersionId version, ObjectHead head,

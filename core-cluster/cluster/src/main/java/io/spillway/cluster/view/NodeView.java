@@ -42,6 +42,7 @@ import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.cluster.salvage.SalvageStatus;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.Verification;
 
@@ -125,6 +126,8 @@ public final class NodeView implements ClusterView {
                                 + " cannot be read or rebuilt until a failed disk or node returns. If a disk is lost for good, run"
                                 + " \"spillway services lost VOLUME\"; then \"spillway lost\" names the objects",
                                 pass.begun(), 1)),
+                SalvageStatus.all(directory.texts()).stream().filter(salvage -> directory.findContainer(salvage.ref()).isPresent())
+                        .map(salvage -> new DamageReport("salvage of bucket " + salvage.bucket(), salvage.summary(), salvage.begun(), 1)),
                 directory.damages().entrySet().stream()
                         .map(met -> report("bucket " + nameOf(met.getKey()), met.getValue())))
                 .flatMap(reports -> reports).sorted(Comparator.comparing(DamageReport::subject)).toList();

@@ -30,7 +30,7 @@ public record Envelope(Encryption encryption, KeyHolder holder, String wrappedKe
         return attributes.system(ATTRIBUTE).map(Envelope::parse);
     }
 
-    private static Envelope parse(String text) {
+    public static Envelope parse(String text) {
         String[] fields = text.split(" ", -1);
         if (!fields[0].equals(FORMAT)) {
             throw new IllegalStateException("this release cannot read encryption format " + fields[0] + "; upgrade it");
@@ -45,7 +45,7 @@ public record Envelope(Encryption encryption, KeyHolder holder, String wrappedKe
                 : attributes.withSystem(ATTRIBUTE, envelope.map(Envelope::text));
     }
 
-    private String text() {
+    public String text() {
         return String.join(" ", FORMAT, encryption.text(), holder.name(), wrappedKey, nonces);
     }
 

@@ -89,6 +89,7 @@ final class TypeNames {
             Map.entry(ContainerCommand.AdvanceIntent.class, "advance"),
             Map.entry(ContainerCommand.RecordBackup.class, "backup"),
             Map.entry(ContainerCommand.StartJournal.class, "start-journal"),
+            Map.entry(ContainerCommand.AbandonFile.class, "abandon-file"),
             Map.entry(ContainerCommand.LimitContainer.class, "limit-container"),
             Map.entry(ContainerCommand.TakeSection.class, "take-section"),
             Map.entry(ContainerCommand.TakeLate.class, "take-late"),

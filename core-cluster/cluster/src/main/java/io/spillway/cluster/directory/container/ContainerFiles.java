@@ -38,6 +38,8 @@ import org.slf4j.LoggerFactory;
  * next start.
  */
 public final class ContainerFiles implements AutoCloseable {
+    public static final String ABANDONED = "the bucket's metadata is lost on every node; see \"spillway salvage --help\"";
+
     private static final Logger LOG = LoggerFactory.getLogger(ContainerFiles.class);
     /** Files are spread over 256 folders by the first two digits of the reference. */
     private static final int SPREAD = 2;
@@ -201,6 +203,45 @@ public final class ContainerFiles implements AutoCloseable {
         }
     }
 
+    /** Sets the remains of a lost file aside, durably: it lacks entries, and must not be opened after a restart. */
+    public void abandon(ContainerRef ref) {
+        damaged.put(ref, ABANDONED);
+        met.put(ref, new Damage(ABANDONED, clock.instant(), 1));
+        Open entry = open.remove(ref);
+        Path path = pathOf(ref);
+        try {
+            Files.createDirectories(Objects.requireNonNull(path.getParent(), "a container's file has a folder"));
+            if (entry != null && !entry.file.logged().isUsed()) {
+                entry.file.close();
+            }
+            if (Files.exists(path)) {
+                Files.move(path, remainsOf(ref), StandardCopyOption.ATOMIC_MOVE);
+            } else if (!Files.exists(remainsOf(ref))) {
+                Files.createFile(remainsOf(ref));
+            }
+            Database.syncFolderOf(path);
+        } catch (IOException e) {
+            throw VolumeFailedException.making(path, e);
+        }
+    }
+
+    public boolean isAbandoned(ContainerRef ref) {
+        return !exists(ref) && Files.exists(remainsOf(ref));
+    }
+
+    private Path remainsOf(ContainerRef ref) {
+        return pathOf(ref).resolveSibling(ref.value() + ".lost");
+    }
+
+    /** Whether the file opens, and no damage to it has been met. */
+    public boolean isIntact(ContainerRef ref) {
+        try {
+            return exists(ref) && use(ref, _ -> true);
+        } catch (DamagedFileException _) {
+            return false;
+        }
+    }
+
     /** Takes a container out of use until the next start. */
     public void quarantine(ContainerRef ref, DamagedFileException e) {
         damaged.putIfAbsent(ref, Objects.requireNonNullElse(e.getMessage(), "the bucket's file is damaged"));
@@ -308,6 +349,10 @@ public final class ContainerFiles implements AutoCloseable {
             return;
         }
         Database.deleteWithCompanions(pathOf(ref));
+        if (Files.deleteIfExists(remainsOf(ref))) {
+            damaged.remove(ref);
+            met.remove(ref);
+        }
     }
 
     @Override

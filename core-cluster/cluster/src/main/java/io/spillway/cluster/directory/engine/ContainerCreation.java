@@ -14,6 +14,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.directory.Command;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.CloseFile;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
 import io.spillway.cluster.directory.ContainerCommand.DropFile;
@@ -92,6 +93,20 @@ final class ContainerCreation {
             });
             case Command other -> throw new IllegalArgumentException("no container begins or ends by " + other);
         };
+    }
+
+    /** Removes a bucket whose file is lost on every member. On the leader only. */
+    Outcome discard(ContainerRef ref) {
+        long term = group.root().term();
+        return alone(ref, () -> {
+            for (Command step : List.of(new ContainerCommand.AbandonFile(ref), new BeginClosing(ref), new FreeName(ref))) {
+                Outcome outcome = group.proposeHere(term, step);
+                if (!(outcome instanceof Outcome.Done)) {
+                    return outcome;
+                }
+            }
+            return drain(term, ref);
+        });
     }
 
     private Outcome forward(Command first) {

@@ -439,6 +439,11 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         return containers.delete(ref);
     }
 
+    /** Removes a container whose file is lost on every member, without regard to its data. */
+    public Outcome discardContainer(ContainerRef ref) {
+        return containers.discard(ref);
+    }
+
     /** Lets drained containers go, and goes on with creations and removals; called now and then by upkeep. */
     public void driveOn() {
         containers.driveOn();

@@ -26,6 +26,7 @@ import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Command;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Outcome;
@@ -227,6 +228,11 @@ final class DirectoryGroup implements AutoCloseable {
         return others;
     }
 
+    /** False while the first start replays the log. */
+    boolean isStarted() {
+        return running != null;
+    }
+
     boolean isClosed() {
         return closed.get();
     }
@@ -297,6 +303,10 @@ final class DirectoryGroup implements AutoCloseable {
             boolean isHere = leads();
             if (onlyIn.isPresent() && (!isHere || term() != onlyIn.getAsLong())) {
                 refusal = new Refusal.Busy("another node is the leader now");
+                break;
+            }
+            if (isHere && command instanceof ContainerCommand.AbandonFile(ContainerRef ref) && !repairs.isLostEverywhere(ref)) {
+                refusal = new Refusal.ConditionFailed();
                 break;
             }
             if (!room.forLog()) {

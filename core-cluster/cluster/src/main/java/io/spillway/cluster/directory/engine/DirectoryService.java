@@ -35,6 +35,7 @@ public final class DirectoryService implements NodeCall.Service {
     static final String RELEASE = PATH + "release";
     static final String POSITION = PATH + "position";
     static final String SNAPSHOT = PATH + "snapshot";
+    static final String INTACT = PATH + "intact";
 
     /** How long the log stays for a copy that has stopped: time to restart its node. */
     static final Duration LEASE = Duration.ofMinutes(10);
@@ -65,6 +66,11 @@ public final class DirectoryService implements NodeCall.Service {
             case RELEASE -> {
                 group.flusher().release(holder(call));
                 call.answer(200, new byte[0]);
+            }
+            case INTACT -> {
+                requireApplied(call);
+                boolean intact = group.files().containers().isIntact(new ContainerRef(call.parameter("file").orElse("")));
+                call.answer(200, new byte[]{(byte) (intact ? 1 : 0)});
             }
             case SNAPSHOT -> snapshot(call);
             default -> serveAsLeader(call);

@@ -322,6 +322,15 @@ final class GroupApplier implements BatchApplier {
 
     private List<byte[]> applyToContainer(LogPosition position, ContainerRef ref, List<Operation> operations,
             Map<ContainerRef, ContainerWork> works) {
+        for (Operation operation : operations) {
+            if (operation.command() instanceof ContainerCommand.AbandonFile) {
+                files.containers().abandon(ref);
+            }
+        }
+        if (files.containers().isAbandoned(ref)) {
+            held.remove(ref);
+            return FileRepairs.applyAbandoned(ref, operations, works);
+        }
         try {
             for (Operation operation : operations) {
                 if (operation.command() instanceof ContainerCommand.Handoff handoff) {

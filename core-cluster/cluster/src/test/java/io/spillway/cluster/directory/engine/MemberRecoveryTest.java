@@ -22,7 +22,9 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.view.DirectoryRows;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
@@ -230,5 +232,29 @@ class MemberRecoveryTest {
 
         assertThat(b.engine().appliedIndex()).isLessThan(before + 5);
         assertThat(b.engine().current(bucket, new ObjectKey("new"))).isPresent();
+    }
+
+    @Test
+    @Tag("faults")
+    void aFileThatAllMembersLackHoldsNeitherLeaderNorLog() throws Exception {
+        List<ContainerRef> buckets = buckets(2);
+        ContainerRef lost = buckets.getFirst();
+        List<Node> all = List.of(a, nodes.join("b"), nodes.join("c"));
+        long term = nodes.leader().engine().term();
+        for (Node node : all) {
+            assertThat(a.engine().propose(new ContainerCommand.AbandonFile(lost)))
+                    .isEqualTo(new Outcome.Refused(new Refusal.ConditionFailed()));
+            node.engine().group().files().containers().quarantine(lost, new DamagedFileException("damaged"));
+        }
+
+        assertThatThrownBy(() -> a.engine().propose(writes.inline(lost, "key", 10)).applied()).hasMessageContaining("salvage");
+
+        put(a, buckets.getLast(), "key");
+        for (Node node : all) {
+            node.engine().awaitCurrent();
+            assertThat(node.engine().group().applier().heldFrom()).isEqualTo(Long.MAX_VALUE);
+            assertThat(node.engine().term()).isEqualTo(term);
+            assertThat(file(node.path(), lost)).doesNotExist();
+        }
     }
 }

@@ -1,0 +1,73 @@
+package io.spillway.cluster.api.restore;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+
+/** What the targets hold of one bucket whose metadata is lost. */
+public interface RemoteRemains {
+    /** Opens the remains of a bucket. */
+    interface Finder {
+        RemoteRemains of(Bucket bucket, Problems problems);
+    }
+
+    /** Packs name only account and bucket, so the creation time tells them from those of an earlier namesake. */
+    record Bucket(ContainerRef ref, AccountName account, ContainerName name, Instant created) {}
+
+    /** Hears of what is left out. */
+    interface Problems {
+        /** A whole target or volume cannot be used. Throws unless the work is to go on without it. */
+        void unreachable(String reason) throws IOException;
+
+        void skipped(String reason);
+    }
+
+    /** Knows the format of backups. */
+    interface BackupFiles {
+        /** As {@link DirectoryRebuild#merge}. */
+        void merge(Path full, Path increment) throws UnusableCopyException, IOException;
+
+        /** Verifies a backup and moves it away, in the place of any that it has taken before. */
+        void take(Path full) throws UnusableCopyException, IOException;
+    }
+
+    /** Hands over backups, the newest usable one of all targets last. Returns when that was made. */
+    Optional<Instant> fetchBackup(Path scratch, BackupFiles files) throws IOException;
+
+    /**
+     * A metachunk in a pack.
+     *
+     * @param digest SHA-256 of its block checksums
+     */
+    record Packed(ObjectKey key, VersionId version, int index,  long length, String digest, RemoteObject pack,
+            long offset, long stored) {}
+
+    /** Reports the contents of the bucket's packs that were written since a time, and perhaps of older ones. */
+    void scanPacks(Instant since, Consumer<Packed> found) throws IOException;
+
+    /**
+     * Writes the verified bytes of a metachunk. Thread-safe.
+     *
+     * @throws ObjectStoreException.Damaged if a retry cannot help
+     */
+    void read(Packed metachunk, OutputStream out) throws ObjectStoreException, IOException;
+
+    /** Deletes remote objects that the backup names. What is locked is skipped. */
+    void remove(List<RemoteObject> objects) throws IOException;
+
+    /** Deletes the bucket's remaining packs, and then its backups. */
+    void removeRest() throws IOException;
+}

@@ -1,0 +1,75 @@
+package io.spillway.cluster.directory.rebuild;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.BackupContents;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.FileFormat;
+
+/** What a salvage has found, sorted on disk, since a bucket may have more objects than fit the heap. Thread-safe. */
+public final class SalvageCatalog implements AutoCloseable {
+    /** "SpSv". */
+    private static final FileFormat FORMAT = new FileFormat("salvage catalog", 0x53705376, 1, List.of(
+            "CREATE TABLE item (id TEXT PRIMARY KEY, key BLOB, stamp INTEGER) WITHOUT ROWID",
+            "CREATE INDEX item_key ON item (key, stamp, id)", "CREATE TABLE found (kind TEXT, id TEXT, value BLOB)",
+            "CREATE INDEX found_id ON found (id, kind)"), List.of());
+    private static final long AFTER_BACKUP = Long.MAX_VALUE;
+
+    private final Database file;
+
+    /** A version or marker of the backup, or else a version or upload that only chunks or packs name. */
+    public record Item(VersionId id, boolean backedUp) {}
+
+    public SalvageCatalog(Path path) {
+        Database.create(path, FORMAT, _ -> {});
+        file = Database.open(path, FORMAT);
+        // Each run makes its own catalog.
+        file.execute("PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; PRAGMA cache_size=-16384; BEGIN");
+    }
+
+    /** An expired version gets no key, so that neither it nor its data is listed. */
+    public synchronized void list(BackupContents.Listed version) {
+        file.update("INSERT OR IGNORE INTO item VALUES (?,?,?)", version.version().value(),
+                version.expired() ? null : version.key().utf8(), version.stamp());
+    }
+
+    /** Changes nothing if the id is listed already, under whichever key. */
+    public synchronized void list(ObjectKey key, String id) {
+        file.update("INSERT OR IGNORE INTO item VALUES (?,?,?)", id, key.utf8(), AFTER_BACKUP);
+    }
+
+    public synchronized void add(String id, Record data) {
+        file.update("INSERT INTO found VALUES (?,?,?)", data.getClass().getSimpleName(), id, Cbor.encode(data));
+    }
+
+    public synchronized <T extends Record> List<T> find(String id, Class<T> kind) {
+        return file.all("SELECT value FROM found WHERE id=? AND kind=?", row -> Cbor.decode(row.bytes(1), kind), id,
+                kind.getSimpleName());
+    }
+
+    public Stream<ObjectKey> keys() {
+        return Stream.iterate(keyAfter(new byte[0]), Optional::isPresent, last -> keyAfter(last.orElseThrow().utf8()))
+                .map(Optional::orElseThrow);
+    }
+
+    private synchronized Optional<ObjectKey> keyAfter(byte[] key) {
+        return file.one("SELECT key FROM item WHERE key>? ORDER BY key LIMIT 1", row -> ObjectKey.fromUtf8(row.bytes(1)), key);
+    }
+
+    /** Oldest first. */
+    public synchronized List<Item> items(ObjectKey key) {
+        return file.all("SELECT id, stamp FROM item WHERE key=? ORDER BY stamp, id",
+                row -> new Item(new VersionId(row.text(1)), row.number(2) != AFTER_BACKUP), key.utf8());
+    }
+
+    @Override
+    public synchronized void close() {
+        file.close();
+    }
+}

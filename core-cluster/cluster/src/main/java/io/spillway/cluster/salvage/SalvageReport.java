@@ -1,0 +1,89 @@
+package io.spillway.cluster.salvage;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.restore.RemoteRemains;
+import io.spillway.cluster.api.text.PrintableWriter;
+import io.spillway.cluster.salvage.SalvageStatus.Result;
+
+/** Counts the results of one run, and writes a line for each that an operator may have to check. Thread-safe. */
+final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
+    /** With the longest keys they still fit a log entry. */
+    private static final int SHOWN = 20;
+
+    private final SalvageStatus begun;
+    private final boolean forced;
+    private final Writer file;
+    private final Map<Result, Long> counts = new EnumMap<>(Result.class);
+    private final List<String> findings = new ArrayList<>();
+    private Optional<Instant> backup = Optional.empty();
+
+    SalvageReport(SalvageStatus begun, boolean forced, Path file) throws IOException {
+        this.begun = begun;
+        this.forced = forced;
+        this.file = Files.newBufferedWriter(file);
+    }
+
+    boolean isForced() {
+        return forced;
+    }
+
+    synchronized void backup(Optional<Instant> made) {
+        backup = made;
+    }
+
+    synchronized SalvageStatus status() {
+        return new SalvageStatus(begun.ref(), begun.bucket(), begun.into(), begun.state(), begun.problem(), backup, Map.copyOf(counts),
+                List.copyOf(findings), begun.report(), begun.begun());
+    }
+
+    void add(Result result, ObjectKey key, VersionId version, String reason) {
+        add(result, key.value() + " (version " + version + "): " + reason);
+    }
+
+    private synchronized void add(Result result, String text) {
+        counts.merge(result, 1L, Long::sum);
+        if (result == Result.RESTORED) {
+            return;
+        }
+        String line = result.label() + ": " + PrintableWriter.line(text);
+        if (result != Result.REBUILT && findings.size() < SHOWN) {
+            findings.add(line);
+        }
+        try {
+            file.write(line + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void unreachable(String reason) throws IOException {
+        if (!forced) {
+            throw new IOException(reason + ". Repeat the command when that is fixed, or add --force to go on without it");
+        }
+        skipped(reason);
+    }
+
+    @Override
+    public void skipped(String reason) {
+        add(Result.SKIPPED, reason);
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        file.close();
+    }
+}

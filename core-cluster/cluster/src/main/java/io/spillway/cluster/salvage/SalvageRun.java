@@ -1,0 +1,211 @@
+package io.spillway.cluster.salvage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.encryption.BucketEncryption;
+import io.spillway.cluster.api.location.Location.ChunkId;
+import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.MultipartUploads.UploadId;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.RemoteRemains;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.chunk.ChunkDescription;
+import io.spillway.cluster.chunk.ChunkException;
+import io.spillway.cluster.chunk.ChunkVolume;
+import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.BackupContents;
+import io.spillway.cluster.directory.container.BackupIncrement;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.ContainerRefit;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.directory.rebuild.SalvageCatalog;
+import io.spillway.cluster.store.LocalNode;
+
+/** One attempt to salvage or to discard a bucket. Every step can be repeated, and a salvage changes nothing of the lost bucket. */
+record SalvageRun(DirectoryEngine directory, LocalNode node, ContainerEntry lost, RemoteRemains remote, SalvageReport report,
+        Path scratch) {
+    /** Volumes or keys at a time. Each key holds a stripe in memory and a metachunk in scratch space. */
+    private static final int PARALLEL = 8;
+    private static final int PAGE = 1000;
+
+    void salvage(ContainerName name) throws ObjectStoreException, IOException {
+        try (BackupContents backup = fetchBackup(); var catalog = new SalvageCatalog(scratch.resolve("catalog.db"))) {
+            backup.list(catalog::list);
+            eachChunk((volume, id, description) -> {
+                FoundChunk chunk = FoundChunk.of(new ChunkReplica(id, volume.node(), volume.id()), description);
+                Stream.of(chunk.write(), chunk.origin()).distinct().forEach(owner -> catalog.add(owner, chunk));
+                if (!backup.hasDecided(description.owner().write(), chunk.line("upload").map(UploadId::new))) {
+                    catalog.list(description.owner().key(), chunk.origin());
+                }
+            });
+            Optional<Instant> made = report.status().backup();
+            remote.scanPacks(made.orElse(lost.created()), packed -> {
+                catalog.add(packed.version().value(), packed);
+                // An older version that the backup lacks had been deleted; packs outlive that by days.
+                if (made.filter(packed.version().written()::isBefore).isEmpty()) {
+                    catalog.list(packed.key(), packed.version().value());
+                }
+            });
+            ContainerEntry into = prepare(name, backup);
+            var keys = new KeySalvage(new VersionAssembler(catalog, backup, remote, node), node, into, report, scratch);
+            inParallel(catalog.keys(), keys::copy);
+            // Last, or the default retention would lock versions that had no lock.
+            if (backup.locking().isPresent() && report.status().count(SalvageStatus.Result.PENDING) == 0) {
+                apply(new ContainerCommand.LockContainer(into.ref(), backup.locking().get()));
+            }
+        }
+    }
+
+    /** The name goes last, so that a discard that was cut short can be repeated. */
+    void discard() throws ObjectStoreException, IOException {
+        try (BackupContents backup = fetchBackup()) {
+            eachChunk((volume, id, _) -> volume.delete(List.of(id)));
+            for (List<RemoteObject> page : backup.remoteObjects()) {
+                remote.remove(page);
+            }
+        }
+        remote.removeRest();
+        Outcome.Applied _ = directory.discardContainer(lost.ref()).applied();
+    }
+
+    /** Without a backup, that of an empty bucket stands in. */
+    private BackupContents fetchBackup() throws IOException {
+        Path file = scratch.resolve("backup.db");
+        report.backup(remote.fetchBackup(scratch, new RemoteRemains.BackupFiles() {
+            @Override
+            public void merge(Path full, Path increment) throws UnusableCopyException {
+                BackupIncrement.apply(full, increment);
+            }
+
+            @Override
+            public void take(Path full) throws UnusableCopyException, IOException {
+                ContainerRefit.Facts _ = ContainerRefit.check(full, lost.ref());
+                Files.move(full, file, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }));
+        if (!Files.exists(file)) {
+            ContainerFile.create(file, new ContainerCommand.CreateFile(lost.ref(), lost.account(), lost.name(),
+                    new ClusterId(new UUID(0, 0))), LogPosition.START, 0);
+        }
+        return new BackupContents(file, lost.ref());
+    }
+
+    /** The new bucket keeps versions, so that a doubtful one destroys no other. */
+    private ContainerEntry prepare(ContainerName name, BackupContents backup) throws ObjectStoreException, IOException {
+        if (directory.findContainer(name).isEmpty()) {
+            Outcome.Applied _ = directory.createContainer(lost.account(), name, lost.storagePolicy(), false).applied();
+        }
+        ContainerEntry into = directory.findContainer(name).filter(entry -> entry.account().equals(lost.account()))
+                .orElseThrow(() -> new IOException("another account has taken the name " + name + "; choose one with --into"));
+        apply(new ContainerCommand.SetVersioning(into.ref(), Versioning.ENABLED));
+        if (backup.locking().isPresent() && directory.locking(into.ref()).isEmpty()) {
+            apply(new ContainerCommand.LockContainer(into.ref(), ObjectLock.Settings.PLAIN));
+        }
+        String encryption = backup.read(ContainerReads::documents).get(BucketEncryption.KIND);
+        if (encryption != null) {
+            directory.documents().setDocument(into.ref(), BucketEncryption.KIND, Optional.of(encryption));
+        }
+        return into;
+    }
+
+    private void apply(ContainerCommand command) throws ObjectStoreException {
+        Outcome.Applied _ = directory.propose(command).applied();
+    }
+
+    private interface ChunkWork {
+        void with(ChunkVolume volume, ChunkId id, ChunkDescription description) throws ChunkException;
+    }
+
+    private void eachChunk(ChunkWork work) throws IOException {
+        Conscience conscience = node.conscience();
+        if (!conscience.isComplete() || conscience.missesNode()
+                || conscience.nodeScores().stream().anyMatch(score -> !score.facts().absent().isEmpty())) {
+            report.unreachable("a node does not answer, or runs without one of its volumes");
+        }
+        inParallel(conscience.volumes().stream().filter(volume -> !conscience.isLost(volume.id())), volume -> {
+            try {
+                for (var page = volume.list(Optional.empty(), PAGE); !page.isEmpty(); page = volume
+                        .list(Optional.of(page.getLast().id()), PAGE)) {
+                    requireTurn();
+                    for (ChunkVolume.StoredChunk chunk : page) {
+                        ifOwn(volume, chunk.id(), work);
+                    }
+                }
+            } catch (ChunkException e) {
+                report.unreachable(String.valueOf(e.getMessage()));
+            }
+        });
+    }
+
+    private void ifOwn(ChunkVolume volume, ChunkId id, ChunkWork work) throws ChunkException {
+        try {
+            ChunkDescription description = volume.describe(id);
+            if (description.owner().reference().equals(lost.ref())) {
+                work.with(volume, id, description);
+            }
+        } catch (ChunkException.NoSuchChunk _) {
+            // Another bucket's, deleted since the listing.
+        } catch (ChunkException.CorruptChunk e) {
+            report.skipped(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void requireTurn() throws IOException {
+        if (Thread.currentThread().isInterrupted() || !directory.leads()) {
+            throw new IOException(Salvages.INTERRUPTED);
+        }
+    }
+
+    private interface Work<T> {
+        void with(T item) throws ObjectStoreException, IOException;
+    }
+
+    /** After a failure, begins no more items and lets the running ones end. */
+    private <T> void inParallel(Stream<T> items, Work<T> work) throws IOException {
+        Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+        Semaphore free = new Semaphore(PARALLEL);
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Iterator<T> rest = items.iterator(); failures.isEmpty() && rest.hasNext();) {
+                T item = rest.next();
+                requireTurn();
+                free.acquireUninterruptibly();
+                threads.execute(() -> {
+                    try {
+                        work.with(item);
+                    } catch (ObjectStoreException | IOException | RuntimeException | Error e) {
+                        failures.add(e);
+                    } finally {
+                        free.release();
+                    }
+                });
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw new IOException(failures.element().getMessage(), failures.element());
+        }
+    }
+}

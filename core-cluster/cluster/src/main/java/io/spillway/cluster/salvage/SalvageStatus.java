@@ -1,0 +1,78 @@
+package io.spillway.cluster.salvage;
+
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.directory.command.Cbor;
+
+/**
+ * The last salvage or discard of a bucket, as the directory keeps it.
+ *
+ * @param counts of versions; of other things for {@link Result#SKIPPED}
+ * @param findings the first lines of the report
+ * @param report the path of the whole report, and its node
+ */
+public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<ContainerName> into, State state, Optional<String> problem,
+        Optional<Instant> backup, Map<Result, Long> counts, List<String> findings, String report, Instant begun) {
+    static final String PREFIX = "salvage/";
+
+    /** The names are stored. */
+    public enum State {
+        RUNNING, FAILED, DONE, DISCARDED
+    }
+
+    /** The names are stored. */
+    public enum Result {
+        /** Copied with its metadata from the backup. */
+        RESTORED,
+        /** Copied from chunks or a pack alone. */
+        REBUILT,
+        /** Likewise, but its content may not be what the client wrote. */
+        DOUBTFUL,
+        /** Its data is gone. */
+        MISSING,
+        /** Not copied, though its data may exist. */
+        PENDING,
+        /** A backup, pack, chunk, volume or target that was left out. */
+        SKIPPED;
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public long count(Result result) {
+        return counts.getOrDefault(result, 0L);
+    }
+
+    /** For the alarm that stands until the lost bucket is discarded. */
+    public String summary() {
+        return state == State.DONE
+                ? Stream.of(Result.values()).map(result -> count(result) + " " + result.label()).collect(Collectors.joining(", "))
+                        + ". Check bucket " + into.orElseThrow() + ", then run: spillway salvage " + bucket + " --discard"
+                : problem.orElse("it is not finished; \"spillway salvage\" shows its progress");
+    }
+
+    SalvageStatus in(State next, Optional<String> reason) {
+        return new SalvageStatus(ref, bucket, into, next, reason, backup, counts, findings, report, begun);
+    }
+
+    void store(KeptTexts texts) throws ObjectStoreException {
+        texts.keep(PREFIX + bucket.value(), Base64.getEncoder().encodeToString(Cbor.encode(this)));
+    }
+
+    public static List<SalvageStatus> all(KeptTexts texts) {
+        return texts.all(PREFIX).values().stream().map(text -> Cbor.decode(Base64.getDecoder().decode(text), SalvageStatus.class))
+                .toList();
+    }
+}

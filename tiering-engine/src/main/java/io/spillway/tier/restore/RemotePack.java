@@ -1,0 +1,55 @@
+package io.spillway.tier.restore;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudReader.ReadRange;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.StoredSource;
+import io.spillway.tier.encryption.DecryptingReader;
+import io.spillway.tier.pack.PackBytes;
+import io.spillway.tier.target.Target;
+
+/** A pack in a target, decrypted. Small reads share requests. A failure of the target is the cause of the IOException. */
+final class RemotePack implements PackBytes {
+    /** Holds the identities of several small objects, and costs about as much as a request. */
+    private static final int WINDOW = 64 << 10;
+
+    private final DecryptingReader.ClearPack pack;
+    private byte[] window = new byte[0];
+    private long windowAt;
+
+    RemotePack(Target target, ExactRef ref, long length) throws CloudException {
+        this.pack = target.reader().pack(ref.ref(), length);
+    }
+
+    @Override
+    public long length() {
+        return pack.length();
+    }
+
+    @Override
+    public InputStream open(long offset, long length) throws IOException {
+        if (length > WINDOW) {
+            return request(offset, length);
+        }
+        if (offset < windowAt || offset + length > windowAt + window.length) {
+            long from = Math.clamp(length() - WINDOW, 0, offset);
+            try (InputStream in = request(from, Math.min(WINDOW, length() - from))) {
+                window = in.readAllBytes();
+                windowAt = from;
+            }
+        }
+        return new ByteArrayInputStream(window, (int) (offset - windowAt), (int) length);
+    }
+
+    private InputStream request(long offset, long length) throws IOException {
+        try {
+            return StoredSource.stream(pack.ranges().open(new ReadRange.Part(offset, length)));
+        } catch (CloudException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.spillway.tier.restore;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.restore.RemoteRemains;
+import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.salvage.SalvageStatus;
+import io.spillway.cluster.salvage.SalvageStatus.Result;
+import io.spillway.cluster.salvage.Salvages;
+import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tier.node.TestNode;
+import io.spillway.tier.target.Compression;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.Targets;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class SalvageTest extends RestoreScenario {
+    private static final ContainerName INTO = new ContainerName(TestNode.BUCKET + "-salvaged");
+
+    private static RemoteRemains.Finder targets(TestNode node) {
+        return (bucket, problems) -> new TargetRemains(new Targets() {
+            @Override
+            public Optional<Target> find(String name) {
+                return Optional.of(new Target(name, "COLD", node.cloud(), () -> {}, new TestKeys(), Compression.off()));
+            }
+
+            @Override
+            public List<String> names() {
+                return List.of("cold");
+            }
+        }, TestNode.CLUSTER, bucket, problems);
+    }
+
+    private static SalvageStatus salvage(TestNode node) throws Exception {
+        node.cluster().salvages().salvage(TestNode.BUCKET, Optional.empty(), false, targets(node));
+        return result(node);
+    }
+
+    private static SalvageStatus result(TestNode node) throws Exception {
+        Salvages salvages = node.cluster().salvages();
+        node.workUntil(() -> salvages.list().getFirst().state() != SalvageStatus.State.RUNNING);
+        assertThat(salvages.list().getFirst().problem()).isEmpty();
+        return salvages.list().getFirst();
+    }
+
+    private Path file(TestNode node) throws Exception {
+        return ContainerFiles.pathOf(TestNode.directory(folder).resolve("containers"), node.bucket().ref());
+    }
+
+    private static ObjectRef salvaged(String key) {
+        return ObjectRef.current(INTO, new ObjectKey(key));
+    }
+
+    @Test
+    void backupPacksAndChunksAddUpAndADiscardLeavesNothing() throws Exception {
+        Path file;
+        Map<String, ObjectStat> before;
+        try (TestNode node = open()) {
+            release(node, 300_000);
+            node.cluster().store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+            putWithAttributes(node, "described", bytes(2, 200_000));
+            node.put("deleted", bytes(3, 20_000));
+            node.delete("deleted");
+            node.put("inline", bytes(4, 10));
+            node.engine().backUp("cold", _ -> {});
+            clock.advance(Duration.ofMinutes(1));
+            putInParts(node, "parts", bytes(5, 200_000));
+            tier(node);
+            node.put("later", bytes(6, 300_000));
+            before = stats(node, "k", "described", "inline", "parts", "later");
+            assertThatThrownBy(() -> salvage(node)).hasMessageContaining("is not lost");
+            file = file(node);
+        }
+        Files.writeString(file, "no database");
+        try (TestNode node = open()) {
+            Salvages salvages = node.cluster().salvages();
+            assertThatThrownBy(() -> salvages.discard(TestNode.BUCKET, false, targets(node))).hasMessageContaining("salvage it first");
+            assertThat(salvage(node).counts()).isEqualTo(Map.of(Result.RESTORED, 5L, Result.REBUILT, 1L, Result.DOUBTFUL, 1L))
+                    .isEqualTo(salvage(node).counts());
+
+            salvages.discard(TestNode.BUCKET, false, targets(node));
+
+            assertThat(result(node).findings()).isEmpty();
+            assertThat(node.cloud().list(TestNode.CLUSTER + "/", ListCursor.START, 100).items())
+                    .allMatch(item -> item.key().value().contains("namespace"));
+            for (var old : before.entrySet()) {
+                assertThat(node.cluster().store().stat(node.context(), salvaged(old.getKey()))).usingRecursiveComparison()
+                        .comparingOnlyFields("etag", "size", "attributes", "tags").isEqualTo(old.getValue());
+            }
+            assertThat(node.read(salvaged("k"))).isEqualTo(bytes(1, 300_000));
+            assertThat(node.read(salvaged("inline"))).isEqualTo(bytes(4, 10));
+            assertThatThrownBy(() -> node.read(salvaged("deleted"))).isInstanceOf(ObjectStoreException.NoSuchKey.class);
+            node.createBucket();
+        }
+    }
+
+    @Test
+    void withoutABackupAPackIsEnough() throws Exception {
+        Path file;
+        try (TestNode node = open()) {
+            release(node, 300_000);
+            node.cluster().collector().run();
+            removeBackups(node.cloud(), "");
+            file = file(node);
+        }
+        Files.delete(file);
+        try (TestNode node = open()) {
+            assertThat(salvage(node).findings()).singleElement().asString().contains("ciphertext");
+            assertThat(node.read(salvaged("k"))).isEqualTo(bytes(1, 300_000));
+        }
+    }
+}
