@@ -9,10 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.replication.failover.DivergentWrites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -346,5 +348,23 @@ class LostSiteTest extends TwoSites {
         assertThat(b.pair().leftBehind().drop(ALL_LEFT, Optional.empty()).done()).hasSize(2);
         await("the bucket is gone there too",
                 () -> b.node().directory().findContainer(new ContainerName(BUCKET)).isEmpty());
+    }
+
+    @Test
+    void aLostBucketHoldsUpNoOtherAndKeepsItsCopy() throws Exception {
+        a.create(BUCKET);
+        a.put(BUCKET, "kept", text("old"));
+        a.pairWith(b, "*");
+        awaitEqual(a, b, BUCKET);
+        ContainerRef lost = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
+        a.stop();
+        Files.delete(ContainerFiles.pathOf(a.folder().resolve("directory/containers"), lost));
+        a.open();
+
+        a.create("salvaged");
+        a.put("salvaged", "new", text("new"));
+
+        awaitEqual(a, b, "salvaged");
+        assertThat(b.read(BUCKET, "kept")).isEqualTo(text("old"));
     }
 }

@@ -334,13 +334,19 @@ public final class Replicator implements AutoCloseable {
         Message.Age as = new Message.Age(site.epoch(), directory.namespaceLog().position());
         List<ContainerEntry> sent = new ArrayList<>();
         List<ContainerRef> others = new ArrayList<>();
+        boolean complete = true;
         Set<AccountName> there = new HashSet<>();
         Map<String, Map<Limit, Long>> limits = new TreeMap<>();
         for (AccountName account : members.accounts()) {
             limits.put(account.value(), directory.ownLimits(account));
             for (ContainerEntry container : directory.containersOf(account)) {
                 // Policies are each site's own. What came from the other site goes back there until somebody here chooses.
-                if (chosen.isSent(site, container)) {
+                if (isDamaged(container)) {
+                    // The other site keeps its copy, and the remaining buckets are not held up.
+                    others.add(container.ref());
+                    there.add(account);
+                    complete = false;
+                } else if (chosen.isSent(site, container)) {
                     sent.add(container);
                     there.add(account);
                 } else {
@@ -390,7 +396,16 @@ public final class Replicator implements AutoCloseable {
                 send(container.ref());
             }
         }
-        return troubles.isEmpty();
+        return complete && troubles.isEmpty();
+    }
+
+    private boolean isDamaged(ContainerEntry container) throws ObjectStoreException {
+        try {
+            boolean _ = stream.isWriting(container.ref());
+            return false;
+        } catch (ObjectStoreException.Damaged _) {
+            return true;
+        }
     }
 
     /** As {@link ReplicatedBuckets.Ends} says. */

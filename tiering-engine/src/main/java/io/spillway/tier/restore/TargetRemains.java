@@ -22,6 +22,7 @@ import io.spillway.cloud.api.CloudRemover.Removal;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.restore.RemoteRemains;
 import io.spillway.cluster.api.restore.RemoteRemains.Packed;

@@ -19,7 +19,7 @@ import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.salvage.SalvageStatus;
 import io.spillway.cluster.salvage.SalvageStatus.Result;
 import io.spillway.cluster.salvage.Salvages;
-import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;

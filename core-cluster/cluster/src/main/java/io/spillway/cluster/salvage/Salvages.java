@@ -78,7 +78,7 @@ public final class Salvages implements AutoCloseable {
         if (directory.findContainer(into).isPresent() && !earlier.equals(Optional.of(into))) {
             throw new RefusedException("bucket " + into + " exists; name a new one with --into");
         }
-        if (directory.site().filter(site -> site.role() != SealedSite.Role.WRITES).isPresent()) {
+        if (directory.site(bucket.namespace()).filter(site -> site.role() != SealedSite.Role.WRITES).isPresent()) {
             throw new RefusedException("this site is the secondary, and cannot create a bucket; the primary has the data");
         }
         return start(lost, Optional.of(into), force, targets, State.DONE, run -> run.salvage(into));
@@ -94,9 +94,9 @@ public final class Salvages implements AutoCloseable {
                 && last.into().flatMap(directory::findContainer).isPresent()).isEmpty()) {
             throw new RefusedException("bucket " + bucket + " may have data that is not salvaged; salvage it first, or add --force");
         }
-        if (!force && directory.site().isPresent()) {
+        if (!force && directory.site(bucket.namespace()).isPresent()) {
             throw new RefusedException("the other site may have a complete copy of bucket " + bucket
-                    + ", which a discard on the primary destroys; copy what you need from there, then add --force");
+                    + ", whose tiered objects a discard on the primary can destroy; copy what you need from there, then add --force");
         }
         return start(lost, Optional.empty(), force, targets, State.DISCARDED, SalvageRun::discard);
     }
