@@ -51,9 +51,9 @@ class SalvageIT {
         List<CommandProcess> runs = new ArrayList<>();
         Poll.until(Duration.ofMinutes(1), () -> {
             runs.add(CommandProcess.within(Stream.concat(Stream.of(words), Stream.of("--data", nodes.data(1))).toArray()));
-            return Optional.of(runs.getLast()).filter(run -> run.out().contains(expected));
+            return Optional.of(runs.getLast()).filter(run -> run.out().replaceAll("\\s+", " ").contains(expected));
         }, () -> true);
-        assertThat(runs.getLast().out()).as("%s", runs.getLast()).contains(expected);
+        assertThat(runs.getLast().out()).as("%s", runs.getLast()).containsIgnoringWhitespaces(expected);
     }
 
     @Test

@@ -58,10 +58,20 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
             BitSet present = readStripe(stripe, cells);
             for (int cell = 0; cell < data && left > 0; cell++, left -= CELL) {
                 if (!present.get(cell)) {
-                    ReedSolomon.of(data, cells.length - data).reconstruct(cells, present, cell, width);
+                    decode(cells, present, cell, width);
                 }
                 out.write(cells[cell].array(), 0, Math.min(left, CELL));
             }
+        }
+    }
+
+    /** The codec works outside the heap. */
+    private void decode(ByteBuffer[] cells, BitSet present, int wanted, int width) {
+        try (Arena arena = Arena.ofConfined()) {
+            ByteBuffer[] direct = Stream.of(cells).map(cell -> arena.allocate(width).asByteBuffer().put(0, cell.array(), 0, width))
+                    .toArray(ByteBuffer[]::new);
+            ReedSolomon.of(needed(), cells.length - needed()).reconstruct(direct, present, wanted, width);
+            direct[wanted].get(0, cells[wanted].array(), 0, width);
         }
     }
 
