@@ -2,6 +2,7 @@ package io.spillway.cluster.salvage;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.object.ObjectStoreException;
