@@ -258,7 +258,7 @@ public final class TierOnDisk implements AutoCloseable {
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
                 () -> Map.of("requests", 0L), _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0)), cluster.directory().namespaces(),
                 cluster.directory().levels(),
-                Clock.systemUTC()));
+                Clock.systemUTC())).withGroups(cluster.directory().groups(), cluster.conscience()::reaches);
     }
 
     /** A bucket of the account. */

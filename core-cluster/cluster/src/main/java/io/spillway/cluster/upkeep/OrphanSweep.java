@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
@@ -14,6 +15,7 @@ import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerRows.WriteState;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.directory.rebuild.RestoreLosses;
 
 /**
  * Finds chunk files that no write owns: those of a crash between a chunk's seal and its write's commit. The write is
@@ -78,14 +80,15 @@ public final class OrphanSweep {
         WriteState state;
         try {
             state = directory.write(owner.reference(), owner.write());
-        } catch (ObjectStoreException.Damaged _) {
+        } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable _) {
             // The rest of the volume does not wait for that container's repair.
             return Verdict.UNDECIDED;
         }
         if (state == WriteState.COMMITTED) {
             return Verdict.OWNED;
         }
-        if (restored.filter(chunk.sealed()::isBefore).isPresent()) {
+        // A group can be recovered while a sweep runs.
+        if (Stream.concat(restored.stream(), RestoreLosses.publishedAt(directory.texts()).stream()).anyMatch(chunk.sealed()::isBefore)) {
             return Verdict.UNEXPLAINED;
         }
         return state == WriteState.ABANDONED ? Verdict.ORPHAN : abandoned(owner);

@@ -162,10 +162,10 @@ public final class OtherNodes implements AutoCloseable {
     private void handOverIfUnreached(int members) {
         long without = others.values().stream().filter(other -> other.isWithoutThis && !other.isSilent(SILENCE))
                 .count();
-        if (directory.leads() && 2 * without > members) {
+        if (directory.leadsAny() && 2 * without > members) {
             LOG.warn(
                     "the other nodes cannot reach this node, so it gives up leadership. Check the network and firewalls");
-            directory.handOver();
+            directory.handOverAll();
         }
     }
 

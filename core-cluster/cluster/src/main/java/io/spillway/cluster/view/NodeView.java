@@ -106,7 +106,7 @@ public final class NodeView implements ClusterView {
     }
 
     private List<DamageReport> damages(Optional<Damage> standstill) {
-        return Stream.of(standstill.stream().map(stands -> report("the directory", stands)),
+        return Stream.of(standstill.or(directory::standstillElsewhere).stream().map(stands -> report("the directory", stands)),
                 stoppedGroups(),
                 directory.wrongClock().stream().map(wrong -> report("the clock", wrong)),
                 directory.namespaceDamages().stream().map(damage -> report("the directory", damage)),

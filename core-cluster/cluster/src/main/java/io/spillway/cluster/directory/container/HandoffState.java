@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
 
@@ -51,6 +52,23 @@ public record HandoffState(long move, Step step) {
             // A checkpoint at closing would fail silently.
             file.one("PRAGMA wal_checkpoint(TRUNCATE)", row -> row.number(1));
         }
+    }
+
+    /** For a survivor that may have missed the end of a move: its closed file serves again, or is deleted if it is no copy of the bucket. */
+    public static void recover(Path path, long move) throws IOException {
+        try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
+            Header header = Header.load(file);
+            Step step = load(file, header).step;
+            if (step == Step.FREEZE || step == Step.RESUME) {
+                clear(file, header);
+                new HandoffState(move, Step.RESUME).store(file);
+                return;
+            }
+        } catch (DamagedFileException _) {
+            // The first request reports it.
+            return;
+        }
+        Database.deleteWithCompanions(path);
     }
 
     static HandoffState load(Database file, Header header) {

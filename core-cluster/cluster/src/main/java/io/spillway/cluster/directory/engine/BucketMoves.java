@@ -21,10 +21,12 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.BucketLoad;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupMap.Group;
+import io.spillway.cluster.directory.topology.GroupMap.Replica;
 import io.spillway.cluster.directory.topology.GroupPlanner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,9 +128,20 @@ public final class BucketMoves {
                 if (failures.put(request.bucket, new Failure(String.valueOf(e.getMessage()), System.nanoTime())) == null) {
                     LOG.warn("Bucket {} has not moved to group {}; retrying: {}", request.bucket, request.to, e.getMessage());
                 }
-                if (failed == null && !isSettled(request.bucket)) {
-                    return;
+                
+            }
+        }
+    }
+
+    /** A bucket whose move has failed may be frozen, and must not wait for the copies of others. */
+    private void settleFailed(ContainerRef moving) {
+        for (ContainerRef bucket : failures.keySet()) {
+            try {
+                if (!bucket.equals(moving)) {
+                    settle(bucket);
                 }
+            } catch (IOException e) {
+                LOG.debug("The move of bucket {} cannot be settled yet", bucket, e);
             }
         }
     }
@@ -166,6 +179,11 @@ public final class BucketMoves {
         if (destination.changing() || !destination.members().stream().allMatch(groups.survey()::runs)) {
             throw new IOException("group " + request.to + " lacks a member, or is changing its members");
         }
+        try {
+            long _ = router.read(bucket, ContainerReads::lastChange);
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         BucketHome settled = root.home(bucket);
         BucketHome home = swap(bucket, settled, settled.copyingTo(request.to));
         var move = new IncomingBucket.Move(bucket, home.move(), home.group());
@@ -173,6 +191,7 @@ public final class BucketMoves {
         long deadline = System.nanoTime() + COPY_LIMIT.toNanos();
         // A round can end an earlier, long one, so only the second short round in a row proves a short backlog.
         for (int shortRounds = 0; shortRounds < 2;) {
+            settleFailed(bucket);
             long begun = System.nanoTime();
             shortRounds = stage(destination, move, false) && System.nanoTime() - begun < SHORT_ROUND.toNanos() ? shortRounds + 1 : 0;
             if (!isWanted(request) || begun - deadline > 0 || !root.map().group(request.to).equals(destination)) {
@@ -213,11 +232,21 @@ public final class BucketMoves {
         BucketHome home = root.home(bucket);
         if (home.phase() == BucketHome.Phase.COPYING) {
             home = swap(bucket, home, home.aborted());
+            var move = new IncomingBucket.Move(bucket, home.move(), home.group());
+            root.map().group(home.other()).members().forEach(member -> Thread.startVirtualThread(() -> unstage(member, move)));
         }
         if (home.phase() == BucketHome.Phase.DECIDED) {
             step(home.group(), new Handoff(bucket, home.move(), Step.RESUME));
             step(home.other(), new Handoff(bucket, home.move(), Step.EVICT));
             BucketHome _ = swap(bucket, home, home.settled());
+        }
+    }
+
+    private void unstage(Replica member, IncomingBucket.Move move) {
+        try {
+            root.others().node(member.address(), RemoteGroup.TIMEOUT).unstage(move);
+        } catch (IOException e) {
+            LOG.debug("{} drops its copy at the next move or start", member.address(), e);
         }
     }
 
@@ -230,9 +259,7 @@ public final class BucketMoves {
     private void step(int group, Handoff step) throws IOException {
         Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, step, OptionalLong.of(root.term()))
                 .sendTo(group, System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos());
-        // A destination that the move never reached has nothing to evict.
-        if (!(step.step() == Step.EVICT && outcome instanceof Outcome.Refused(Refusal refusal)
-                && (refusal instanceof Refusal.NoSuchContainer || refusal instanceof Refusal.ConditionFailed))) {
+        if (!(outcome instanceof Outcome.Refused(Refusal refusal) && isNeedless(step.step(), refusal))) {
             try {
                 Outcome.Applied _ = outcome.applied();
             } catch (ObjectStoreException e) {
@@ -240,5 +267,12 @@ public final class BucketMoves {
             }
         }
         observer.accept(step.step().name());
+    }
+
+    /** A destination that the move never reached has nothing to evict, and a bucket that was given up as lost has nothing to resume. */
+    private static boolean isNeedless(Step step, Refusal refusal) {
+        return refusal instanceof Refusal.Damaged
+                ? step == Step.RESUME || step == Step.EVICT
+                : step == Step.EVICT && (refusal instanceof Refusal.NoSuchContainer || refusal instanceof Refusal.ConditionFailed);
     }
 }

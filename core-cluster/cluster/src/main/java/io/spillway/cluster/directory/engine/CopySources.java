@@ -129,7 +129,13 @@ final class CopySources {
         if (!wanted.getAsBoolean()) {
             throw new InterruptedIOException("this node is stopping");
         }
-        if (leasedAt.isPresent() && System.nanoTime() - leasedAt.getAsLong() > RENEW_EVERY.toNanos()) {
+        if (leasedAt.isPresent()) {
+            leaseIfDue();
+        }
+    }
+
+    void leaseIfDue() {
+        if (leasedAt.isEmpty() || System.nanoTime() - leasedAt.getAsLong() > RENEW_EVERY.toNanos()) {
             lease();
         }
     }

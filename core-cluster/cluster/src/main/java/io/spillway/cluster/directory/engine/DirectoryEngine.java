@@ -6,6 +6,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -54,7 +56,6 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.registry.ContainerDocuments;
 import io.spillway.cluster.api.registry.KeptTexts;
-import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
@@ -295,6 +296,11 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
         group.root().replica().ifPresent(DirectoryGroup::handOver);
     }
 
+    /** Gives up the leadership of every group. */
+    public void handOverAll() {
+        replicas().forEach(DirectoryGroup::handOver);
+    }
+
     /** The same, to one of the nodes that suit. */
     public void handOver(Predicate<NodeId> suits) {
         group.root().replica().ifPresent(root -> root.handOver(member -> suits.test(GroupMember.nodeOf(member.name()))));
@@ -389,8 +395,9 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** Damaged containers, and those of which a row is damaged, as far as somebody has met it since the start. */
     public Map<ContainerRef, ContainerFiles.Damage> damages() {
-        return replicas().flatMap(replica -> replica.files().containers().damages().entrySet().stream())
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, _) -> first));
+        Map<ContainerRef, ContainerFiles.Damage> all = new HashMap<>(group.hosted().damages());
+        groups.reports().forEach(report -> report.damages().forEach(all::putIfAbsent));
+        return all;
     }
 
     /** Damaged rows of the namespace, as far as somebody has met them since the start. */
@@ -400,7 +407,12 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** Why the directory takes no writes now; empty while it does. */
     public Optional<ContainerFiles.Damage> standstill() {
-        return replicas().flatMap(replica -> replica.standstill().stream()).findFirst();
+        return group.hosted().standstill();
+    }
+
+    /** The same of any node, as far as the root's leader knows. */
+    public Optional<ContainerFiles.Damage> standstillElsewhere() {
+        return groups.reports().flatMap(report -> report.standstill().stream()).findFirst();
     }
 
     /** The time of the directory's operations, by which things become due; it never goes back. */
@@ -460,7 +472,7 @@ public final class DirectoryEngine implements Directory, AutoCloseable {
 
     /** Whether small objects may put their bytes into the directory's files. */
     public boolean hasRoomForBytes() {
-        return group.only().map(only -> only.room().forBytes()).orElseGet(() -> replicas().allMatch(replica -> replica.room().forBytes()));
+        return group.takesInline();
     }
 
     /** Keeps some room on the disk that another program cannot take; called now and then by upkeep. */

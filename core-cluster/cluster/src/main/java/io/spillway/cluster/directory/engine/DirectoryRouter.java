@@ -100,6 +100,15 @@ final class DirectoryRouter {
         return new OperationId(HexId.inOrderOfTime(clock.millis(), random));
     }
 
+    boolean takesInline() {
+        for (DirectoryGroup replica : hosted.all().values()) {
+            if (!replica.room().forBytes()) {
+                return false;
+            }
+        }
+        return remoteSettings.leadersTakeInline();
+    }
+
     boolean leads(int group) {
         return hosted.replica(group).filter(DirectoryGroup::leads).isPresent();
     }

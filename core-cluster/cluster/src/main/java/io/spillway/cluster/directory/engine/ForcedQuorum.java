@@ -5,12 +5,14 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.BinaryOperator;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -112,6 +114,14 @@ public final class ForcedQuorum {
             List<NamespaceCommand> commands = new ArrayList<>(fences(files.namespace()));
             GroupMap map = files.namespace().groups().map();
             if (map.exists()) {
+                Map<String, String> own = files.namespace().settings(GroupMap.PREFIX);
+                Map<String, String> newest = newestGroupSettings(self, map, files.namespace().appliedIndex(), own);
+                newest.forEach((name, value) -> {
+                    if (!value.equals(own.get(name))) {
+                        commands.add(new NamespaceCommand.SwapSetting(name, own.getOrDefault(name, ""), value));
+                    }
+                });
+                map = GroupMap.parse(newest.getOrDefault(GroupMap.SETTING, map.text()));
                 // The other nodes stay. Former members cannot reach the new name, and drop their replicas for the new generation.
                 GroupMap.Group root = map.group(GroupMap.ROOT).recoveredBy(GroupMap.Replica.on(self.node()));
                 founder = self.named(root.wanted().getFirst().name());
@@ -127,6 +137,21 @@ public final class ForcedQuorum {
         }
 
         ReplicatedLog.found(raft, end, founder.membership());
+    }
+
+    /** An old map would delete newer replicas, and point to files that have moved. Running nodes have cached the latest one. */
+    private static Map<String, String> newestGroupSettings(GroupMember self, GroupMap map, long applied, Map<String, String> own) {
+        var fallback = new NodeCalls.GroupSettings(map.group(GroupMap.ROOT).generation(), applied, own);
+        try (OtherMembers others = new OtherMembers(self)) {
+            return map.nodes().stream().map(node -> {
+                try {
+                    return others.node(node.address(), RemoteGroup.TIMEOUT).groupSettings();
+                } catch (IOException _) {
+                    return fallback;
+                }
+            }).reduce(fallback, BinaryOperator.maxBy(Comparator.comparingInt(NodeCalls.GroupSettings::generation)
+                    .thenComparingLong(NodeCalls.GroupSettings::applied))).settings();
+        }
     }
 
     /** The other site may have changes that the survivor lacks, at positions that will now be used again. */

@@ -78,7 +78,7 @@ public final class GroupBalancer {
     private Set<String> lost(GroupMap map, GroupSurvey survey) {
         long now = System.nanoTime();
         Set<String> missing = map.groups().stream().flatMap(group -> group.replicas().stream().filter(
-                replica -> !survey.runs(replica) && (group.members().contains(replica) || !survey.nodes().contains(replica.node()))))
+                replica -> !survey.runs(replica) && (survey.absent().contains(replica.name()) || group.members().contains(replica) || !survey.nodes().contains(replica.node()))))
                 .map(Replica::name).collect(Collectors.toSet());
         missingSince.keySet().retainAll(missing);
         return missing.stream().filter(name -> survey.absent().contains(name) || now - missingSince.computeIfAbsent(name, _ -> now) > replaceAfter.toNanos())

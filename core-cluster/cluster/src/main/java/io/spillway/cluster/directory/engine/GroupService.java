@@ -17,6 +17,7 @@ import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.group.WorkQueries;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
@@ -114,7 +115,21 @@ final class GroupService implements NodeCall.Service, NodeCalls {
     public Report replicas() {
         // A replica on a failed disk counts as missing, so that it is replaced.
         return new Report(hosted.all().values().stream().filter(replica -> replica.log().takesProposals())
-                .map(replica -> replica.status(groups.mayLead())).toList(), hosted.absent());
+                .map(replica -> replica.status(groups.mayLead())).toList(), hosted.absent(), hosted.damages(), hosted.standstill()
+                        .map(stop -> new ContainerFiles.Damage("on " + root.others().self().address() + ", " + stop.message(), stop.since(), 1)));
+    }
+
+    @Override
+    public GroupSettings groupSettings() {
+        return new GroupSettings(root.generation(), root.namespace().appliedIndex(), root.namespace().settings(GroupMap.PREFIX));
+    }
+
+    @Override
+    public synchronized void unstage(IncomingBucket.Move move) {
+        if (incoming != null && incoming.isFor(move)) {
+            incoming.cancel();
+            incoming = null;
+        }
     }
 
     @Override
@@ -149,7 +164,7 @@ final class GroupService implements NodeCall.Service, NodeCalls {
         @Override
         public Settings settings(ContainerRef bucket, long known) throws IOException {
             long version = Math.min(applied(), group.applier().settingsIndex());
-            return use(group, bucket, file -> new Settings(version,
+            return use(group, bucket, file -> new Settings(version, group.room().forBytes(),
                     version == known ? Optional.empty() : Optional.of(file.read(ContainerReads::settings))));
         }
 

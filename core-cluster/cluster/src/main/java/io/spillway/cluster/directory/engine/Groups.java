@@ -7,12 +7,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -39,6 +42,7 @@ public final class Groups {
     private final RootView root;
     private final BucketMoves moves;
     private volatile boolean mayLead = true;
+    private volatile List<NodeCalls.Report> reports = List.of();
 
     Groups(DirectoryRouter router) {
         this.router = router;
@@ -119,9 +123,11 @@ public final class Groups {
     public GroupSurvey survey() {
         Map<String, GroupSurvey.Status> replicas = new ConcurrentHashMap<>();
         Set<String> absent = ConcurrentHashMap.newKeySet();
+        Queue<NodeCalls.Report> all = new ConcurrentLinkedQueue<>();
         Set<String> answered = map().nodes().stream().gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, node -> {
             try {
                 NodeCalls.Report report = root.others().node(node.address(), SURVEY_TIMEOUT).replicas();
+                all.add(report);
                 absent.addAll(report.absent());
                 report.running().forEach(status -> replicas.put(status.name(), status));
                 return Optional.of(node.id());
@@ -129,7 +135,13 @@ public final class Groups {
                 return Optional.<String>empty();
             }
         })).flatMap(Optional::stream).collect(Collectors.toSet());
+        reports = List.copyOf(all);
         return new GroupSurvey(answered, replicas, absent);
+    }
+
+    /** What the nodes last reported to the root's leader, which surveys them every second and raises the alarms. */
+    Stream<NodeCalls.Report> reports() {
+        return isSpread() && root.leads() ? reports.stream() : Stream.empty();
     }
 
     /** The groups that may get buckets. */
@@ -153,6 +165,13 @@ public final class Groups {
         }
         if (next.nodes().size() > GroupMap.MAX_NODES) {
             throw new RefusedCall(RefusedCall.FORBIDDEN, "a cluster has at most " + GroupMap.MAX_NODES + " nodes");
+        }
+        try {
+            if (!replaced.isEmpty()) {
+                requireSpare(GroupMap.nodeOf(replaced));
+            }
+        } catch (IllegalArgumentException e) {
+            throw new RefusedCall(RefusedCall.FORBIDDEN, String.valueOf(e.getMessage()));
         }
         store(stored, next);
         return true;
@@ -181,15 +200,21 @@ public final class Groups {
                     members.stream().filter(member -> !GroupMember.nodeOf(member.name()).equals(node)).toList());
             return;
         }
+        requireSpare(node.toString());
+        update(current -> current.without(node.toString()));
+    }
+
+    /** A node's certificate is revoked as soon as it leaves the map, before its groups have replaced it. */
+    private void requireSpare(String node) {
         GroupSurvey survey = survey();
         for (Group group : map().groups()) {
             if (survey.tolerance(group) <= 0 && group.members().stream()
-                    .anyMatch(member -> member.node().equals(node.toString()) && survey.runs(member))) {
+                    .anyMatch(member -> member.node().equals(node) && survey.runs(member))) {
                 throw new IllegalArgumentException("metadata group " + group.id()
-                        + " cannot spare this node now; run: spillway services decommission " + node);
+                        + " cannot spare node " + node + " now; run: spillway services decommission " + node);
             }
         }
-        update(map -> map.without(node.toString()));
+        
     }
 
     /**
@@ -209,12 +234,15 @@ public final class Groups {
                         + " and may return. Start it, which loses nothing, or run: spillway cluster remove " + replica.node());
             }
         }
+        for (Replica member : group.members()) {
+            if (map.node(member.node()).isPresent() && !survey.runs(member) && !survey.absent().contains(member.name())) {
+                throw new IllegalArgumentException("node " + member.node() + " has files of group " + id
+                        + " that it has not opened; see its log. To give them up, remove that node");
+            }
+        }
         Optional<Node> survivor = group.replicas().stream().flatMap(replica -> survey.of(replica).stream())
                 .max(Comparator.comparingLong(GroupSurvey.Status::applied)).flatMap(status -> map.node(GroupMap.nodeOf(status.name())));
-        if (survivor.isEmpty() && group.replicas().stream().anyMatch(replica -> map.node(replica.node()).isPresent() && !survey.absent().contains(replica.name()))) {
-            throw new IllegalArgumentException("a node has files of group " + id
-                    + " that it has not opened; see its log. To give them up, remove that node");
-        }
+        
         try {
             // Chunks of lost writes must not be swept as orphans, and another site may be ahead now.
             new RestoreLosses(new DirectoryTexts(router), router.settings().folder()).publishRecovery(router.clock().instant());

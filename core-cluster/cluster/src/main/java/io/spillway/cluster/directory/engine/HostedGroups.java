@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,8 @@ import java.util.stream.Gatherers;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.container.HandoffState;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
@@ -33,6 +36,10 @@ import org.slf4j.LoggerFactory;
 final class HostedGroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
     private static final Duration EVERY = Duration.ofMillis(500);
+    /** For so long after a failure, other nodes are preferred for new replicas. */
+    private static final Duration SUSPECT = Duration.ofMinutes(10);
+    /** Failures in a row after which a new replica is given up. */
+    private static final int ATTEMPTS = 12;
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     private final DirectorySettings settings;
@@ -46,7 +53,8 @@ final class HostedGroups implements AutoCloseable {
     private final Map<Integer, Thread> workers = new ConcurrentHashMap<>();
     /** The members that keep their log until a new replica has joined. */
     private final Map<Integer, CopySources> leases = new ConcurrentHashMap<>();
-    private final Map<Integer, String> absent = new ConcurrentHashMap<>();
+    private final Map<String, Long> absent = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
     private final List<PeriodicTask> tasks;
     private volatile boolean closed;
 
@@ -103,7 +111,10 @@ final class HostedGroups implements AutoCloseable {
         DirectoryGroup replica = DirectoryGroup.open(settings.withFolder(folders.of(group)),
                 root.isAlone() ? Optional.empty() : Optional.of(root.others().of(group, label(group).name())),
                 Optional.of(root).filter(_ -> group != GroupMap.ROOT), clock, ticks, random);
-        absent.remove(group);
+        if (!root.isAlone()) {
+            absent.remove(replica.name());
+        }
+        failures.remove(group);
         running.put(group, replica);
         if (closed) {
             stop(group);
@@ -133,9 +144,20 @@ final class HostedGroups implements AutoCloseable {
         return Collections.unmodifiableMap(running);
     }
 
-    /** The members that this node should run and has no files of. */
+    /** The members that this node has no files of, or has failed to create. */
     List<String> absent() {
-        return List.copyOf(absent.values());
+        absent.values().removeIf(since -> System.nanoTime() - since > SUSPECT.toNanos());
+        return List.copyOf(absent.keySet());
+    }
+
+    Map<ContainerRef, ContainerFiles.Damage> damages() {
+        Map<ContainerRef, ContainerFiles.Damage> all = new HashMap<>();
+        running.values().forEach(replica -> all.putAll(replica.files().containers().damages()));
+        return all;
+    }
+
+    Optional<ContainerFiles.Damage> standstill() {
+        return running.values().stream().flatMap(replica -> replica.standstill().stream()).findFirst();
     }
 
     /** A folder for temporary files that each start empties. */
@@ -178,6 +200,10 @@ final class HostedGroups implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             if (!closed) {
                 LOG.warn("This node's replica of metadata group {} is not ready; retrying: {}", id, e.getMessage());
+                Group group = root.map().group(id);
+                if (failures.merge(id, 1, Integer::sum) % ATTEMPTS == 0) {
+                    group.on(self).filter(own -> !group.members().contains(own)).ifPresent(own -> absent.put(own.name(), System.nanoTime()));
+                }
                 boolean _ = DirectoryGroup.pause(RETRY);
             }
         }
@@ -198,7 +224,7 @@ final class HostedGroups implements AutoCloseable {
             return;
         }
         if (group.members().contains(own.get())) {
-            absent.put(id, own.get().name());
+            absent.put(own.get().name(), System.nanoTime());
             throw new IOException(folders.of(id) + " is missing; the group will replace this member");
         }
         OtherMembers others = root.others().of(id, own.get().name());
@@ -231,7 +257,11 @@ final class HostedGroups implements AutoCloseable {
         }
         try (WorkIndex index = WorkIndex.open(folder.resolve(FileTransfer.INDEX), false)) {
             for (ContainerRef bucket : root.namespace().groups().buckets(id, Optional.empty(), Integer.MAX_VALUE)) {
-                if (index.known(bucket) == WorkIndex.Known.NEVER) {
+                Path file = ContainerFiles.pathOf(folder.resolve("containers"), bucket);
+                if (Files.exists(file) && root.home(bucket).move() > 0) {
+                    HandoffState.recover(file, root.home(bucket).move());
+                }
+                if (!Files.exists(file) && index.known(bucket) != WorkIndex.Known.MADE) {
                     // Its file went with the lost members, so it must count as damaged.
                     index.add(bucket, Optional.empty());
                 }

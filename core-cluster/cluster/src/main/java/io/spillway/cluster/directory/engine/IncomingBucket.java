@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +49,7 @@ final class IncomingBucket {
         this.move = move;
         this.destination = destination;
         this.source = source.leader();
-        this.sources = source.sources(() -> !cancelled && !destination.isClosed());
+        this.sources = source.sources("move-" + UUID.randomUUID(), () -> !cancelled && !destination.isClosed() && destination.room().forBytes());
         this.file = FileTransfer.scratch(destination.settings().folder());
     }
 
@@ -70,7 +72,7 @@ final class IncomingBucket {
         } catch (TimeoutException _) {
             return false;
         } catch (ExecutionException e) {
-            throw new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
+            throw new RefusedCall(RefusedCall.FAILED, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this node is stopping");
@@ -80,7 +82,7 @@ final class IncomingBucket {
     private boolean advance(boolean frozen) {
         try {
             if (!frozen) {
-                sources.lease();
+                sources.leaseIfDue();
             }
             if (reached < 0) {
                 fetch();
@@ -98,7 +100,8 @@ final class IncomingBucket {
             }
             return complete;
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new UncheckedIOException(e instanceof InterruptedIOException && !destination.room().forBytes()
+                    ? "its metadata disk is nearly full; free some space, or name another group" : e.getMessage(), e);
         }
     }
 
@@ -132,7 +135,12 @@ final class IncomingBucket {
 
     synchronized void cancel() {
         cancelled = true;
-        var _ = round.whenComplete((_, _) -> delete(file));
+        var _ = round.whenCompleteAsync((complete, _) -> {
+            delete(file);
+            if (!Objects.equals(complete, true)) {
+                sources.release();
+            }
+        }, Thread::startVirtualThread);
     }
 
     private static Path ready(GroupFiles files, ContainerRef bucket, long move) {

@@ -22,7 +22,7 @@ interface LeaderCalls {
     Settings settings(ContainerRef bucket, long known) throws IOException;
 
     /** @param changed empty if the caller has this version */
-    record Settings(long version, Optional<ContainerSettings.Snapshot> changed) {}
+    record Settings(long version, boolean takesInline, Optional<ContainerSettings.Snapshot> changed) {}
 
     /** The operations on one bucket in the next entries of the log. */
     Entries entries(ContainerRef bucket, long after) throws IOException;

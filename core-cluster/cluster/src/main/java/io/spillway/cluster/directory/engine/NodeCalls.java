@@ -2,14 +2,27 @@ package io.spillway.cluster.directory.engine;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.topology.GroupSurvey;
 
 /** What any node answers about the replicas that it runs. */
 interface NodeCalls {
     Report replicas() throws IOException;
 
-    record Report(List<GroupSurvey.Status> running, List<String> absent) {}
+    record Report(List<GroupSurvey.Status> running, List<String> absent, Map<ContainerRef, ContainerFiles.Damage> damages,
+            Optional<ContainerFiles.Damage> standstill) {}
+
+    /** The group map and the homes as this node knows them. */
+    GroupSettings groupSettings() throws IOException;
+
+    record GroupSettings(int generation, long applied, Map<String, String> settings) {}
+
+    /** Drops the copy of a move that was aborted. */
+    void unstage(IncomingBucket.Move move) throws IOException;
 
     int rootGeneration() throws IOException;
 

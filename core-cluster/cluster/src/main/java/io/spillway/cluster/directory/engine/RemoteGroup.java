@@ -55,7 +55,12 @@ final class RemoteGroup {
     }
 
     CopySources sources(BooleanSupplier wanted) {
-        return new CopySources(others, Stream.concat(Stream.ofNullable(leader), members.get().stream()).toList(), wanted);
+        return sources(others.self().name(), wanted);
+    }
+
+    /** @param holder of the lease on the group's log */
+    CopySources sources(String holder, BooleanSupplier wanted) {
+        return new CopySources(others.of(id, holder).outside(id), Stream.concat(Stream.ofNullable(leader), members.get().stream()).toList(), wanted);
     }
 
     /** @throws RefusedCall with CONFLICT if no leader has taken the call */

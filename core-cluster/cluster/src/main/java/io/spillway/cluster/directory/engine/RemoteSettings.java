@@ -19,6 +19,8 @@ final class RemoteSettings {
     private final RootView root;
     private final Map<ContainerRef, Known> cache = new ConcurrentHashMap<>();
 
+    private volatile long fullAt = System.nanoTime() - FRESH_NANOS;
+
     private record Known(int group, long version, long askedAt, Optional<ContainerSettings> settings) {}
 
     RemoteSettings(RootView root) {
@@ -36,10 +38,18 @@ final class RemoteSettings {
         long askedAt = System.nanoTime();
         Optional<Known> known = Optional.ofNullable(cache.get(bucket)).filter(last -> last.group == group);
         LeaderCalls.Settings answer = root.remote(group).leader().settings(bucket, known.map(Known::version).orElse(-1L));
+        if (!answer.takesInline()) {
+            fullAt = System.nanoTime();
+        }
         ContainerSettings settings = answer.changed().map(ContainerSettings.Snapshot::parse)
                 .or(() -> known.flatMap(Known::settings)).orElseThrow();
         remember(bucket, new Known(group, answer.version(), askedAt, Optional.of(settings)));
         return settings;
+    }
+
+    /** False just after a leader has said that its metadata disk is nearly full. */
+    boolean leadersTakeInline() {
+        return System.nanoTime() - fullAt >= FRESH_NANOS;
     }
 
     /** Makes the next reader fetch, and outdates the answers that are on their way. */

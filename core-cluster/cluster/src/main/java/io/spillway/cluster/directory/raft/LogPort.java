@@ -1,18 +1,20 @@
 package io.spillway.cluster.directory.raft;
 
-import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -38,7 +40,14 @@ final class LogPort {
             Thread.ofPlatform().name("directory-log-port").daemon().factory());
 
     private final Map<String, RaftMember> members = new ConcurrentHashMap<>();
+    /**
+     * Appends that await their reply. Ratis leaves them open when a member closes, and answers a stream in order. The leader's stream outlives
+     * the member here, so one such append would block all later replies.
+     */
+    private final Set<Append> unanswered = ConcurrentHashMap.newKeySet();
     private final RaftServerRpc listener;
+
+    private record Append(CompletableFuture<?> reply, RaftMember member) {}
 
     private LogPort(Membership.Member first, RaftProperties properties) throws IOException {
         RaftServer router = (RaftServer) Proxy.newProxyInstance(LogPort.class.getClassLoader(),
@@ -79,10 +88,19 @@ final class LogPort {
 
     static synchronized void detach(Membership.Member member, RaftMember running) throws IOException {
         LogPort port = OPEN.get(member.peer().getAddress());
-        if (port != null && port.members.remove(member.name(), running) && port.members.isEmpty()) {
+        if (port == null || !port.members.remove(member.name(), running)) {
+            return;
+        }
+        port.failUnanswered();
+        if (port.members.isEmpty()) {
             OPEN.remove(member.peer().getAddress());
             port.listener.close();
         }
+    }
+
+    private void failUnanswered() {
+        unanswered.stream().filter(append -> !members.containsValue(append.member)).forEach(
+                append -> append.reply.completeExceptionally(new IOException("member " + append.member.id() + " has closed")));
     }
 
     private Object deliver(Method method, Object request) throws Throwable {
@@ -102,6 +120,19 @@ final class LogPort {
             Object reply = method.invoke(member.server(), request);
             if (request instanceof RequestVoteRequestProto) {
                 member.syncVote();
+            }
+            if (request instanceof InstallSnapshotRequestProto offer && reply instanceof InstallSnapshotReplyProto answer
+                    && answer.getResult() == InstallSnapshotResult.ALREADY_INSTALLED
+                    && answer.getSnapshotIndex() + 1 == offer.getNotification().getFirstAvailableTermIndex().getIndex()) {
+                member.machine().declinedSnapshot();
+            }
+            if (reply instanceof CompletableFuture<?> pending) {
+                Append append = new Append(pending, member);
+                unanswered.add(append);
+                var _ = pending.whenComplete((_, _) -> unanswered.remove(append));
+                if (!members.containsValue(member)) {
+                    failUnanswered();
+                }
             }
             return reply;
         } catch (InvocationTargetException e) {

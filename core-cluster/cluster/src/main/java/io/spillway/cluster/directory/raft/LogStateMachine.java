@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * the directory's files, and it purges the log behind that.
  */
 final class LogStateMachine extends BaseStateMachine {
+    /** A joining member is offered a snapshot once for each attempt. */
+    private static final int MAX_DECLINED = 10;
+
+    private final AtomicInteger declined = new AtomicInteger();
     private final BatchApplier applier;
     private final DurablePosition durableFile;
     private final LogFolder folder;
@@ -158,6 +162,16 @@ final class LogStateMachine extends BaseStateMachine {
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex first) {
         fallenBehind.run();
         return new CompletableFuture<>();
+    }
+
+    /**
+     * If this member ends exactly where the leader's log begins, Ratis 3.3 loops: the leader lacks the previous entry and offers a snapshot, and
+     * the member declines it. A copy ends that.
+     */
+    void declinedSnapshot() {
+        if (declined.incrementAndGet() % MAX_DECLINED == 0) {
+            fallenBehind.run();
+        }
     }
 
     /** Asked when everything is applied that had been answered anywhere before the question. */

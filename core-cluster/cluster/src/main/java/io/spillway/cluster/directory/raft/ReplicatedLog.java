@@ -210,7 +210,7 @@ public final class ReplicatedLog implements AutoCloseable {
         RaftMember running = member;
         running.machine().publishDurable(position);
         if (running.hasLeft() || !running.machine().keepBehind(
-                retention.purgeable(running.machine().durable().index(), peers(), running.bytes(), mayGrow()))) {
+                purgeable(running))) {
             // Ratis would refuse the request, or leave it unanswered until its timeout.
             return;
         }
@@ -220,6 +220,12 @@ public final class ReplicatedLog implements AutoCloseable {
         if (!reply.isSuccess()) {
             throw new IOException("the Raft log could not be purged", reply.getException());
         }
+    }
+
+    /** The last entry that another member has stays, since the next append must name it. */
+    private long purgeable(RaftMember running) throws IOException {
+        long index = retention.purgeable(running.machine().durable().index(), peers(), running.bytes(), mayGrow());
+        return membership instanceof Membership.Member ? index - 1 : index;
     }
 
     /** Whether disk and heap allow the log to be kept for another member. */

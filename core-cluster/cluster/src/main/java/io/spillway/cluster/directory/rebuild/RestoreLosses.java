@@ -48,7 +48,7 @@ public final class RestoreLosses {
 
     /** Publishes the mark of a quorum recovery, or of a restore by an earlier release. Known losses stay. */
     public void publishIfMissing() throws IOException, ObjectStoreException {
-        Optional<RestoredMark> known = published();
+        Optional<RestoredMark> known = published(texts);
         Optional<RestoredMark> latest = mark();
         if (known.isEmpty()) {
             publish();
@@ -66,7 +66,7 @@ public final class RestoreLosses {
 
     /** The last restore of the cluster, on whichever node it ran. */
     public Optional<RestoredMark> mark() throws IOException {
-        return Stream.concat(published().stream(), RestoredMark.of(directory).stream())
+        return Stream.concat(published(texts).stream(), RestoredMark.of(directory).stream())
                 .max(Comparator.comparing(RestoredMark::at));
     }
 
@@ -83,7 +83,16 @@ public final class RestoreLosses {
         return new ReplicatedFile(texts, "losses/objects");
     }
 
-    private Optional<RestoredMark> published() throws IOException {
+    /** When the cluster was last restored, or one of its groups recovered. */
+    public static Optional<Instant> publishedAt(KeptTexts texts) throws ObjectStoreException {
+        try {
+            return published(texts).map(RestoredMark::at);
+        } catch (IOException e) {
+            throw new ObjectStoreException.Damaged(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static Optional<RestoredMark> published(KeptTexts texts) throws IOException {
         Optional<String> text = texts.find(MARK);
         return text.isEmpty() ? Optional.empty() : Optional.of(RestoredMark.parse(text.get(), "the record " + MARK));
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.directory.topology.GroupMap.Group;
@@ -27,6 +28,8 @@ public final class GroupPlanner {
     private final GroupSurvey survey;
     private final Conditions conditions;
     private final Set<String> lost;
+    /** Nodes that have lost a replica, perhaps with their disk. */
+    private final Set<String> suspect;
     private final List<Node> eligible;
     private GroupMap map;
 
@@ -49,6 +52,7 @@ public final class GroupPlanner {
         this.survey = survey;
         this.conditions = conditions;
         this.lost = lost;
+        this.suspect = Stream.concat(lost.stream(), survey.absent().stream()).map(GroupMap::nodeOf).collect(Collectors.toSet());
         this.eligible = map.nodes().stream()
                 .filter(node -> !node.storageOnly() && !conditions.leaving.contains(node.id())).toList();
     }
@@ -116,7 +120,7 @@ public final class GroupPlanner {
         }
         return group.members().stream().flatMap(member -> {
             List<Replica> rest = without(group.members(), member);
-            return best(rest).filter(node -> {
+            return best(rest).filter(node -> !suspect.contains(node.id())).filter(node -> {
                 long closer = nearness(node.id(), rest) - nearness(member.node(), rest);
                 return closer < 0 || closer == 0 && group.id() != GroupMap.ROOT && load(member.node()) - load(node.id()) > 1;
             }).map(node -> group.wanting(plus(rest, node))).stream();
@@ -128,7 +132,7 @@ public final class GroupPlanner {
         return eligible.stream()
                 .filter(node -> survey.nodes().contains(node.id()) && !conditions.locked.contains(node.id())
                         && others.stream().noneMatch(other -> other.node().equals(node.id())))
-                .min(Comparator.comparingLong((Node node) -> nearness(node.id(), others))
+                .min(Comparator.comparing((Node node) -> suspect.contains(node.id())).thenComparingLong(node -> nearness(node.id(), others))
                         .thenComparingLong(node -> load(node.id())));
     }
 

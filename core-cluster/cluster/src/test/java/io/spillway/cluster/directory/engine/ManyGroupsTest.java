@@ -358,4 +358,28 @@ class ManyGroupsTest {
             assertThat(storage.engine().current(bucket, new ObjectKey("before"))).isPresent();
         }
     }
+
+    @Test
+    @Tag("faults")
+    void aRootThatIsRecoveredFromALaggingMemberKeepsTheLatestHomes() throws Exception {
+        ContainerRef bucket = bucket(nodes.named("a"), "old");
+        bucket(nodes.named("a"), "stays");
+        Node storage = grow("d");
+        Node survivor = nodes.named("c");
+        survivor.close();
+        int to = groups().map().groups().stream().filter(group -> group.on("c").isEmpty()).findFirst().orElseThrow().id();
+        move(bucket, to);
+        storage.engine().propose(writes.inline(bucket, "after-the-move", 10)).applied();
+        nodes.named("a").close();
+        nodes.named("b").close();
+
+        new ForcedQuorum(survivor.path(), Clock.systemUTC()).force(survivor.member(), new Random(2));
+        survivor.open();
+        survivor.balance(NEVER);
+        nodes.named("a").open();
+        nodes.named("b").open();
+        awaitBalance();
+        assertThat(groups().groupOf(bucket)).isEqualTo(to);
+        assertThat(nodes.named("a").engine().current(bucket, new ObjectKey("after-the-move"))).isPresent();
+    }
 }
