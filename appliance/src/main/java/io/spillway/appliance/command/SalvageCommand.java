@@ -35,7 +35,8 @@ final class SalvageCommand implements Callable<Integer> {
     @Option(names = "--discard", description = "Delete the lost bucket with its chunks, packs and backups, and free its name.")
     private boolean discard;
 
-    @Option(names = "--force", description = "Go on without nodes and targets that do not answer; discard what is not salvaged.")
+    @Option(names = "--force", description = "Salvage without nodes and targets that do not answer; give up a damaged database"
+            + " that still opens; discard what is not salvaged.")
     private boolean force;
 
     @Mixin

@@ -137,6 +137,10 @@ public final class StateMetrics {
             ClusterStatus status = sources.view().status();
             ServiceAlarms.look(status, sources.engine().alarmBook());
             damages = status.damages().stream().map(DamageReport::subject).toList();
+            gauge("buckets.lost", "Buckets known to have lost their metadata on every node, until they are discarded.",
+                    one(status.damages().stream().filter(damage -> damage.subject().startsWith("salvage of ")
+                            || damage.message().contains(ObjectStoreException.Damaged.LOST_BUCKET))
+                            .map(damage -> damage.subject().replace("salvage of ", "")).distinct().count()));
             Map<Tags, Number> score = new LinkedHashMap<>();
             Map<Tags, Number> capacity = new LinkedHashMap<>();
             Map<Tags, Number> free = new LinkedHashMap<>();

@@ -488,7 +488,8 @@ public final class SiteRoles {
                             + "is missing then");
         }
         return over
-                ? Optional.of("the other site has not given up the primary role; its spillway site status says why")
+                ? Optional.of("the other site has not given up the primary role; its spillway site status says why."
+                        + " If it has a lost bucket, first salvage and discard that with spillway salvage")
                 : Optional.empty();
     }
 

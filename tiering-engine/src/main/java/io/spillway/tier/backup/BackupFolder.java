@@ -135,6 +135,17 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         return new Pruned.Nothing();
     }
 
+    /** Whether this is an increment whose full backup no longer has the checksum that it was stored with. */
+    boolean hasDamagedBase(BackupName last) throws CloudException {
+        List<StoredBackups.Entry> chain = last.parent().isEmpty() ? List.of() : copies().chain(last);
+        try {
+            return !chain.isEmpty()
+                    && !target.store().stat(chain.getFirst().ref().ref()).provesSameAs(target.store().recorded(chain.getFirst().ref().ref()));
+        } catch (CloudException.Corrupt | CloudException.NotFound | CloudException.PreconditionFailed _) {
+            return true;
+        }
+    }
+
     StoredBackups copies() throws CloudException {
         return StoredBackups.in(target.store(), folder);
     }

@@ -118,14 +118,14 @@ public final class BackupMaker {
         return new BackupListing(target, place.cluster());
     }
 
-    /** Makes no request for a bucket that has not changed, and whose backups the listing shows to be in order. */
+    /** Makes no request for a bucket that has not changed, and whose full backup the listing shows to be in order. */
     Backup backUp(ContainerRef container, Target target, BackupListing listing)
             throws ObjectStoreException, CloudException, IOException {
         Optional<Recorded> last = recorded(container, target).filter(Recorded::complete);
         if (last.isPresent() && hasKey(last.get(), key(container, target)) && !listing.hasOpenUpload(container)) {
             StoredBackups stored = listing.advanceTo(container);
             BackupName name = nameOf(last.get().object());
-            if (stored.restores(name) && locked.removable(stored.replacedBy(name)).isEmpty()) {
+            if (name.parent().isEmpty() && stored.restores(name) && locked.removable(stored.replacedBy(name)).isEmpty()) {
                 return new Backup.Unchanged(last.get().object());
             }
         }
@@ -170,9 +170,13 @@ public final class BackupMaker {
 
     private Backup all(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
+        Optional<Recorded> last = recorded(container, target);
+        if (last.isPresent() && folder(container, target).hasDamagedBase(nameOf(last.get().object()))) {
+            return new Backup.Sent(inScratch(target, scratch -> send(container, folder(container, target), scratch, false)));
+        }
         Backup backup = with(container, target, Recorded::complete);
         if (backup instanceof Backup.Unchanged(RemoteObject former) && !isAsWanted(container, target, former)) {
-            backup = new Backup.Sent(inScratch(target, scratch -> send(container, folder(container, target), scratch)));
+            backup = new Backup.Sent(inScratch(target, scratch -> send(container, folder(container, target), scratch, true)));
         }
         if (backup instanceof Backup.Unchanged) {
             // A crash may have come before the former ones went.
@@ -233,7 +237,7 @@ public final class BackupMaker {
                 && target.reader().canDecrypt(target.exact(recorded.get()).ref())
                         ? new Backup.Unchanged(recorded.get())
                         : new Backup.Sent(
-                                inScratch(target, scratch -> send(container, folder(container, target), scratch)));
+                                inScratch(target, scratch -> send(container, folder(container, target), scratch, true)));
     }
 
     /** When the newest backup of the container in each target was made. */
@@ -246,7 +250,7 @@ public final class BackupMaker {
     public Instant renew(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
         RemoteObject sent = waitedFor(container,
-                () -> inScratch(target, scratch -> send(container, folder(container, target), scratch)));
+                () -> inScratch(target, scratch -> send(container, folder(container, target), scratch, true)));
         return made(sent);
     }
 
@@ -254,14 +258,14 @@ public final class BackupMaker {
         return new BackupFolder(target, BackupKeys.folder(place.cluster(), container), tools.failpoints(), locked);
     }
 
-    private RemoteObject send(ContainerRef container, BackupFolder folder, Path scratch)
+    private RemoteObject send(ContainerRef container, BackupFolder folder, Path scratch, boolean mayContinue)
             throws ObjectStoreException, CloudException, IOException {
         Epoch epoch = place.owner().epoch(container);
         // Before the copy, so that it knows all that happened by then.
         long made = tools.time().millis();
         Optional<EncryptionKey> key = key(container, folder.target());
         Optional<Recorded> last = recorded(container, folder.target())
-                .filter(backup -> !backup.marks().isEmpty() && hasKey(backup, key));
+                .filter(backup -> mayContinue && !backup.marks().isEmpty() && hasKey(backup, key));
         List<StoredBackups.Entry> parents = last.isEmpty()
                 ? List.of()
                 : folder.copies().continued(nameOf(last.get().object()), Instant.ofEpochMilli(made));

@@ -76,7 +76,10 @@ public final class FullBackup {
                 count(target.members().size() == 1 ? maker.backUp(container, target, listing) : maker.backUp(container, target));
             }
         } catch (ObjectStoreException e) {
-            failures.add(new Failure(maker.name(container), String.valueOf(e.getMessage())));
+            // A lost bucket has its own alarm, and no retry would help.
+            if (!(e instanceof ObjectStoreException.Damaged damaged && damaged.isLostBucket())) {
+                failures.add(new Failure(maker.name(container), String.valueOf(e.getMessage())));
+            }
         }
     }
 

@@ -1,11 +1,15 @@
 package io.spillway.tier.restore;
 
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cluster.api.account.Usage;
@@ -91,6 +95,33 @@ class IncrementalBackupTest extends RestoreScenario {
             backUp(node);
 
             assertThat(requests).noneMatch(request -> request.contains(bucket));
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void aDamagedBaseStartsANewChainAndThePreviousChainStays() throws Exception {
+        try (TestNode node = open()) {
+            fill(node);
+            node.put("k", new byte[0]);
+            backUp(node);
+            List<String> previous = chain(node).stream().map(Object::toString).toList();
+            try (Stream<Path> files = Files.walk(folder)) {
+                Path base = files.filter(file -> file.endsWith(previous.getFirst() + ".object")).findAny().orElseThrow();
+                FileTime modified = Files.getLastModifiedTime(base);
+                byte[] bytes = Files.readAllBytes(base);
+                bytes[bytes.length / 2] ^= 1;
+                Files.setLastModifiedTime(Files.write(base, bytes), modified);
+            }
+            backUp(node);
+            assertThat(chain(node)).hasSize(1);
+
+            for (int day = 0; day < 8; day++) {
+                clock.advance(Duration.ofDays(1));
+                node.put("k", new byte[0]);
+                backUp(node);
+            }
+            assertThat(backups(node.cloud())).containsAll(previous);
         }
     }
 }

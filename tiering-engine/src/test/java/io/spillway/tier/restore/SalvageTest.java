@@ -3,18 +3,27 @@ package io.spillway.tier.restore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Period;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.tier.node.BytesSource;
 import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.MultipartUploads.CompletedPart;
+import io.spillway.cluster.api.object.MultipartUploads.Completion;
+import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
+import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.restore.RemoteRemains;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.salvage.SalvageStatus;
 import io.spillway.cluster.salvage.SalvageStatus.Result;
@@ -122,6 +131,64 @@ class SalvageTest extends RestoreScenario {
         try (TestNode node = open()) {
             assertThat(salvage(node).findings()).singleElement().asString().contains("ciphertext");
             assertThat(node.read(salvaged("k"))).isEqualTo(bytes(1, 300_000));
+        }
+    }
+
+    private static RemoteRemains.Finder unreachable() {
+        return (bucket, problems) -> new TargetRemains(new Targets() {
+            @Override
+            public Optional<Target> find(String name) {
+                return Optional.empty();
+            }
+
+            @Override
+            public List<String> names() {
+                return List.of("cold");
+            }
+        }, TestNode.CLUSTER, bucket, problems);
+    }
+
+    @Test
+    void nothingThatIsStillNeededCountsAsSalvaged() throws Exception {
+        Path file;
+        try (TestNode node = open()) {
+            node.createBucket();
+            var store = node.cluster().store();
+            putWithAttributes(node, "described", bytes(1, 200_000));
+            store.putPart(node.context(), upload(node, "k"), 1, new BytesSource(bytes(2, 200_000)));
+            clock.advance(Duration.ofMinutes(1));
+            node.put("k", bytes(3, 200_000));
+            node.engine().backUp("cold", _ -> {});
+            UploadRef gaps = upload(node, "gaps");
+            String etag = store.putPart(node.context(), gaps, 7, new BytesSource(bytes(4, 200_000))).etag();
+            store.completeUpload(node.context(), gaps, Completion.of(new CompletedPart(7, etag, List.of())));
+            file = file(node);
+        }
+        Files.delete(file);
+        try (TestNode node = open()) {
+            Salvages salvages = node.cluster().salvages();
+            salvages.salvage(TestNode.BUCKET, Optional.of(new ContainerName("forced")), true, unreachable());
+            assertThat(result(node).count(Result.SKIPPED)).isPositive();
+            assertThat(salvage(node).findings()).anyMatch(line -> line.startsWith("pending: described"));
+
+            salvages.salvage(TestNode.BUCKET, Optional.of(INTO), false, targets(node));
+            assertThat(result(node).counts()).isEqualTo(Map.of(Result.RESTORED, 2L, Result.DOUBTFUL, 2L));
+            assertThat(node.read(salvaged("k"))).isEqualTo(bytes(3, 200_000));
+            assertThat(node.read(salvaged("gaps"))).isEqualTo(bytes(4, 200_000));
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+
+            var directory = node.cluster().directory();
+            ContainerRef into = directory.findContainer(INTO).orElseThrow().ref();
+            node.cluster().store().delete(node.context(), node.cluster().store().stat(node.context(), salvaged("gaps")).ref(), WriteCondition.ALWAYS);
+            var locking = new ObjectLock.Settings(Optional.of(new ObjectLock.DefaultRetention(ObjectLock.Mode.COMPLIANCE, Period.ofDays(1))));
+            directory.propose(new ContainerCommand.LockContainer(into, locking)).applied();
+            salvage(node);
+            assertThat(node.cluster().store().stat(node.context(), salvaged("gaps")).lock()).isEqualTo(ObjectLock.NONE);
+            assertThat(directory.locking(into)).contains(locking);
+
+            salvages.discard(TestNode.BUCKET, true, unreachable());
+            node.workUntil(() -> salvages.list().getFirst().state() != SalvageStatus.State.RUNNING);
+            assertThat(directory.findContainer(TestNode.BUCKET)).isPresent();
         }
     }
 }

@@ -637,8 +637,22 @@ public sealed interface ContainerCommand extends Command {
     /**
      * Gives up a file that no member has intact: each sets its remains aside, and keeps no log for it. The bucket then refuses all
      * but {@link DropFile}. The leader answers {@link Refusal.ConditionFailed} unless all members have confirmed the loss.
+     *
+     * @param force whether to give up a damaged file that still opens
      */
-    record AbandonFile(ContainerRef container) implements ContainerCommand {
+    record AbandonFile(ContainerRef container, boolean force) implements ContainerCommand {
+        public AbandonFile(ContainerRef container) {
+            this(container, false);
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V24;
+        }
+    }
+
+    /** Puts a file back in use after entry {@code from} has met a bad row on every member. None has applied its commands since. */
+    record ResumeFile(ContainerRef container, long from) implements ContainerCommand {
         @Override
         public FormatLevel minimumLevel() {
             return FormatLevel.V24;

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -37,13 +39,16 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
         for (SalvageCatalog.Item item : history) {
             Plan plan = assembler.plan(key, item);
             try {
-                if (plan instanceof Plan.Impossible(String reason)) {
-                    report.add(Result.MISSING, key, item.id(), reason);
+                if (plan instanceof Plan.Impossible(Result result, String reason)) {
+                    report.add(result, key, item.id(), reason);
                 } else if (waiting) {
                     report.add(Result.PENDING, key, item.id(), "it waits for an older version; --force skips that");
                 } else if (onTop) {
                     current = write(key, item.id(), plan, current);
                     copied(key, item, plan);
+                } else if (plan instanceof Plan.Version version && directory.exact(into.ref(), key, item.id())
+                        .filter(copy -> differs(copy.head(), version.head(), item.backedUp())).isPresent()) {
+                    report.add(Result.PENDING, key, item.id(), "its copy has another size, metadata or lock; salvage --into another bucket");
                 } else if (directory.marker(into.ref(), key, Optional.of(item.id())).isPresent()
                         || directory.exact(into.ref(), key, item.id()).isPresent()) {
                     copied(key, item, plan);
@@ -57,6 +62,13 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
             }
             onTop |= latest.equals(Optional.of(item.id()));
         }
+    }
+
+    /** An earlier run may have gone without the backup, or without some parts. */
+    private static boolean differs(ObjectHead copy, ObjectHead wanted, boolean backedUp) {
+        return copy.size() != wanted.size() || Envelope.isIn(copy.attributes()) != Envelope.isIn(wanted.attributes())
+                || backedUp && !(copy.etag().equals(wanted.etag()) && copy.attributes().equals(wanted.attributes())
+                        && copy.tags().equals(wanted.tags()) && copy.lock().equals(wanted.lock()));
     }
 
     /** Returns the key's current version afterwards. */
@@ -86,8 +98,12 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
     }
 
     private void copied(ObjectKey key, SalvageCatalog.Item item, Plan plan) {
-        if (plan instanceof Plan.Version version && !version.doubts().isEmpty()) {
-            report.add(Result.DOUBTFUL, key, item.id(), String.join("; ", version.doubts()));
+        List<String> doubts = new ArrayList<>(plan instanceof Plan.Version version ? version.doubts() : List.of());
+        if (item.superseded()) {
+            doubts.add("it began before a version of the backup and may have failed, so it is placed below that one");
+        }
+        if (!doubts.isEmpty()) {
+            report.add(Result.DOUBTFUL, key, item.id(), String.join("; ", doubts));
         } else {
             report.add(item.backedUp() ? Result.RESTORED : Result.REBUILT, key, item.id(), "its headers, metadata, tags and lock are unknown");
         }

@@ -34,6 +34,8 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
         this.begun = begun;
         this.forced = forced;
         this.file = Files.newBufferedWriter(file);
+        this.file.write("Until the discard, each member keeps what was left of the database as " + begun.ref().value()
+                + ".lost in its data directory.\n");
     }
 
     boolean isForced() {
@@ -71,6 +73,9 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
 
     @Override
     public void unreachable(String reason) throws IOException {
+        if (begun.into().isEmpty()) {
+            throw new IOException(reason + ". The bucket keeps its name; repeat the discard when that is back, or removed as lost");
+        }
         if (!forced) {
             throw new IOException(reason + ". Repeat the command when that is fixed, or add --force to go on without it");
         }

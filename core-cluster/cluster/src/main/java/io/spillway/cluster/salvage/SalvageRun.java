@@ -72,10 +72,18 @@ record SalvageRun(DirectoryEngine directory, LocalNode node, ContainerEntry lost
             });
             ContainerEntry into = prepare(name, backup);
             var keys = new KeySalvage(new VersionAssembler(catalog, backup, remote, node), node, into, report, scratch);
-            inParallel(catalog.keys(), keys::copy);
-            // Last, or the default retention would lock versions that had no lock.
-            if (backup.locking().isPresent() && report.status().count(SalvageStatus.Result.PENDING) == 0) {
-                apply(new ContainerCommand.LockContainer(into.ref(), backup.locking().get()));
+            // A default retention is suspended meanwhile, or it would lock versions that had no lock.
+            Optional<ObjectLock.Settings> locking = directory.locking(into.ref()).filter(own -> own.retention().isPresent())
+                    .or(backup::locking);
+            if (locking.isPresent()) {
+                apply(new ContainerCommand.LockContainer(into.ref(), ObjectLock.Settings.PLAIN));
+            }
+            try {
+                inParallel(catalog.keys(), keys::copy);
+            } finally {
+                if (locking.isPresent()) {
+                    apply(new ContainerCommand.LockContainer(into.ref(), locking.get()));
+                }
             }
         }
     }
@@ -122,9 +130,6 @@ record SalvageRun(DirectoryEngine directory, LocalNode node, ContainerEntry lost
         ContainerEntry into = directory.findContainer(name).filter(entry -> entry.account().equals(lost.account()))
                 .orElseThrow(() -> new IOException("another account has taken the name " + name + "; choose one with --into"));
         apply(new ContainerCommand.SetVersioning(into.ref(), Versioning.ENABLED));
-        if (backup.locking().isPresent() && directory.locking(into.ref()).isEmpty()) {
-            apply(new ContainerCommand.LockContainer(into.ref(), ObjectLock.Settings.PLAIN));
-        }
         String encryption = backup.read(ContainerReads::documents).get(BucketEncryption.KIND);
         if (encryption != null) {
             directory.documents().setDocument(into.ref(), BucketEncryption.KIND, Optional.of(encryption));

@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.restore.RemoteRemains;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSite;
@@ -116,12 +119,16 @@ public final class Salvages implements AutoCloseable {
 
     private SalvageStatus start(ContainerEntry lost, Optional<ContainerName> into, boolean force, RemoteRemains.Finder targets,
             State end, Task task) throws RefusedException, ObjectStoreException, IOException {
-        Outcome abandoned = directory.propose(new ContainerCommand.AbandonFile(lost.ref()));
+        Outcome abandoned = directory.propose(new ContainerCommand.AbandonFile(lost.ref(), force));
         if (abandoned instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             throw new RefusedException("bucket " + lost.name() + " is not lost: a node has its metadata, or does not answer and may"
-                    + " have it. Start all nodes, or remove those that are gone for good");
+                    + " have it. Start all nodes, or remove those that are gone for good. If its database is damaged everywhere but"
+                    + " still opens, --force gives it up permanently");
         }
         Outcome.Applied _ = abandoned.applied();
+        // The new bucket takes its place in the account's quota.
+        Outcome.Applied _ = directory.propose(new NamespaceCommand.CountUsage(List.of(
+                new NamespaceCommand.Count(lost.ref(), lost.account(), Usage.NONE, Optional.of(new OpenUploads(0, 0)))))).applied();
         for (SalvageStatus old : list()) {
             if (directory.findContainer(old.ref()).isEmpty()) {
                 directory.texts().forget(SalvageStatus.PREFIX + old.bucket().value());

@@ -40,7 +40,7 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
 
         record Marker(Instant modified) implements Plan {}
 
-        record Impossible(String reason) implements Plan {}
+        record Impossible(SalvageStatus.Result result, String reason) implements Plan {}
     }
 
     /** The key's history, oldest first. Chunks name a multipart object by its upload and packs by its version; it is listed once. */
@@ -96,15 +96,19 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
     private Plan fromChunks(ObjectKey key, VersionId id, SortedMap<Integer, List<FoundChunk>> parts) {
         Set<String> doubts = new TreeSet<>();
         if (parts.lastKey() > 0) {
-            if (parts.lastKey() != parts.size() || parts.values().stream().anyMatch(part -> part.getFirst().line("upload").isEmpty())) {
-                return new Plan.Impossible("its multipart upload lacks parts, or was written at format level 23");
+            if (parts.values().stream().anyMatch(part -> part.getFirst().line("upload").isEmpty())) {
+                return new Plan.Impossible(SalvageStatus.Result.PENDING,
+                        "it is a part written at format level 23, whose chunks do not name their upload");
+            }
+            if (parts.lastKey() != parts.size()) {
+                doubts.add("its part numbers have gaps, so parts may be missing");
             }
             doubts.add("it is unknown whether its upload was completed, and with just these " + parts.size() + " parts");
         }
         List<Piece> pieces = new ArrayList<>();
         for (List<FoundChunk> part : parts.values()) {
             if (!isWhole(part)) {
-                return new Plan.Impossible("some of its chunks are missing; its write may never have finished");
+                return new Plan.Impossible(SalvageStatus.Result.MISSING, "some of its chunks are missing; its write may never have finished");
             }
             if (part.getFirst().line("size").isEmpty()) {
                 doubts.add("its size was not recorded, so its end may be missing");
@@ -120,7 +124,7 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
         List<String> sealed = samples.stream().flatMap(chunk -> chunk.line(Provenance.ENCRYPTION).stream()).toList();
         Optional<Envelope> envelope = Optional.empty();
         if (sealed.contains(Provenance.KEY_OMITTED)) {
-            return new Plan.Impossible("it is encrypted, and its key was only in the lost metadata");
+            return new Plan.Impossible(SalvageStatus.Result.MISSING, "it is encrypted, and its key was only in the lost metadata");
         } else if (samples.isEmpty() || sealed.contains(Provenance.UNKNOWN)) {
             doubts.add(MAYBE_CIPHERTEXT);
         } else if (!sealed.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.spillway.tiering.target.admin;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
 
     /** What there is, with its count and what to do about it; empty if nothing needs the target. */
     List<String> of(String target) throws ObjectStoreException {
-        List<String> uses = pointing(target);
+        List<String> uses = pointing(target, false);
         AtomicLong notes = new AtomicLong();
         eachNote(target, (_, note) -> notes.incrementAndGet());
         if (notes.get() > 0) {
@@ -48,6 +49,10 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
 
     /** The same without what only waits there for its removal. */
     List<String> pointing(String target) throws ObjectStoreException {
+        return pointing(target, true);
+    }
+
+    private List<String> pointing(String target, boolean targetIsLost) throws ObjectStoreException {
         List<String> uses = new ArrayList<>();
         policies.movingTo(target).forEach(policy -> uses.add("policy " + policy
                 + " has a rule that moves objects there (change the rule first)"));
@@ -57,7 +62,18 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         List<Candidates.ContainerEntry> page = candidates.containers(Optional.empty(), PAGE);
         while (!page.isEmpty()) {
             for (Candidates.ContainerEntry container : page) {
-                for (Map.Entry<String, Amount> there : remote.byTarget(container.ref()).entrySet()) {
+                Map<String, Amount> stored;
+                try {
+                    stored = remote.byTarget(container.ref());
+                } catch (ObjectStoreException.Damaged e) {
+                    // A salvage reads the targets of the bucket's namespace, and the backups in those of the default one.
+                    if ((container.name().namespace().contains(target) || NamespaceName.DEFAULT.contains(target))
+                            && !(targetIsLost && e.isLostBucket())) {
+                        throw e;
+                    }
+                    continue;
+                }
+                for (Map.Entry<String, Amount> there : stored.entrySet()) {
                     if (there.getKey().equals(target)) {
                         objects += there.getValue().objects();
                     } else if (isIn(there.getKey(), target)) {

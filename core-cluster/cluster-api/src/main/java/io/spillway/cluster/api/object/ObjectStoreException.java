@@ -405,6 +405,14 @@ public abstract sealed class ObjectStoreException extends Exception {
 
     /** Stored bytes fail their checksums on every copy, or a container's file is missing or damaged. */
     public static final class Damaged extends ObjectStoreException {
+        public static final String LOST_BUCKET = "the bucket's metadata is lost on every node; salvage and then discard it,"
+                + " see \"spillway salvage --help\"";
+
+        /** By the message, which is all that travels between nodes. */
+        public boolean isLostBucket() {
+            return String.valueOf(getMessage()).contains(LOST_BUCKET);
+        }
+
         public Damaged(String message) {
             super(message);
         }

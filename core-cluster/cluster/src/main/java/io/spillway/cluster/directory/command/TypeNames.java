@@ -90,6 +90,7 @@ final class TypeNames {
             Map.entry(ContainerCommand.RecordBackup.class, "backup"),
             Map.entry(ContainerCommand.StartJournal.class, "start-journal"),
             Map.entry(ContainerCommand.AbandonFile.class, "abandon-file"),
+            Map.entry(ContainerCommand.ResumeFile.class, "resume-file"),
             Map.entry(ContainerCommand.LimitContainer.class, "limit-container"),
             Map.entry(ContainerCommand.TakeSection.class, "take-section"),
             Map.entry(ContainerCommand.TakeLate.class, "take-late"),

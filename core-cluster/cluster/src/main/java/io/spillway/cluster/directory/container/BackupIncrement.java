@@ -62,7 +62,7 @@ public final class BackupIncrement {
     }
 
     private static Progress copyPage(Database reader, List<Table> tables, long after) {
-        if (BackupJournal.first(reader) > after) {
+        if (BackupJournal.first(reader) > after || !BackupJournal.isRunning(reader)) {
             return Progress.TRIMMED;
         }
         reader.update("DELETE FROM page");

@@ -24,16 +24,26 @@ final class BackupJournal {
     /** More than a second of writes adds; removing them takes some milliseconds. */
     private static final long TRIMMED_AT_ONCE = 100_000;
 
+    /** The table name in the last entry of a journal whose triggers are gone. */
+    private static final String STOPPED = "-";
+
     private BackupJournal() {}
 
     static boolean isActive(Database file) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && last(file) > 0;
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && isRunning(file);
+    }
+
+    static boolean isRunning(Database file) {
+        return file.one("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1", row -> !row.text(1).equals(STOPPED)).orElse(false);
     }
 
     static Outcome start(Transaction tx) {
         Database file = tx.file();
         if (!isActive(file)) {
-            file.execute("INSERT INTO journal VALUES (1,-1,'',0,0,0)");
+            // After a stop, it must cover no earlier mark, and reuse no id.
+            long last = last(file);
+            file.update("DELETE FROM journal");
+            file.update("INSERT INTO journal VALUES (?,?,'',0,0,0)", last + 1, last == 0 ? -1 : tx.now() - 1);
             ContainerCopy.tables(file).stream().filter(table -> !table.name().equals("container"))
                     .flatMap(table -> table.triggers("journal",
                             "INSERT INTO journal VALUES (NULL,(SELECT log_time FROM container),%s)").stream())
@@ -42,13 +52,20 @@ final class BackupJournal {
         return new Outcome.Done();
     }
 
-    /** Removes entries that no chain needs, or that exceed the bound. */
+    /** Removes entries that no chain needs, or that exceed the bound. Stops a full journal that no backup can continue from. */
     static void trim(Transaction tx) {
         Database file = tx.file();
         long last = tx.header().level.isAtLeast(FormatLevel.V24) ? last(file) : 0;
         if (last > 0) {
             long needed = Backups.oldestMark(tx.header()).flatMap(mark -> lastBefore(file, mark)).orElse(0L);
-            long bound = last - ENTRIES_PER_OBJECT * tx.header().objects - SPARE_ENTRIES;
+            boolean running = isRunning(file);
+            long bound = running ? last - ENTRIES_PER_OBJECT * tx.header().objects - SPARE_ENTRIES : last;
+            if (running && bound > first(file) && Backups.recorded(tx.header()).stream().flatMap(backup -> backup.marks().stream())
+                    .max(Long::compare).flatMap(mark -> lastBefore(file, mark)).isEmpty()) {
+                file.all("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'", row -> row.text(1))
+                        .forEach(trigger -> file.execute("DROP TRIGGER main." + trigger));
+                file.update("INSERT INTO journal VALUES (NULL,?,?,0,0,0)", tx.now(), STOPPED);
+            }
             file.update("DELETE FROM journal WHERE id<?", Math.min(Math.max(needed, bound), first(file) + TRIMMED_AT_ONCE));
         }
     }
@@ -59,7 +76,8 @@ final class BackupJournal {
         long low = first(file);
         long high = last(file);
         while (low <= high) {
-            long middle = (low + high) >>> 1;
+            // The first entry decides whether the mark is covered.
+            long middle = found.isEmpty() ? low : (low + high) >>> 1;
             if (file.one("SELECT time FROM journal WHERE id=?", row -> row.number(1) < mark, middle).orElse(false)) {
                 found = Optional.of(middle);
                 low = middle + 1;

@@ -135,6 +135,7 @@ final class ContainerApplier {
             case ContainerCommand.AdvanceIntent advance -> IntentCommands.advance(tx, advance);
             case ContainerCommand.RecordBackup backup -> Backups.record(tx, backup);
             case ContainerCommand.StartJournal _ -> BackupJournal.start(tx);
+            case ContainerCommand.ResumeFile _ -> new Outcome.Done();
             // The group applies it, without the file.
             case ContainerCommand.AbandonFile _ -> new Outcome.Refused(new Refusal.ConditionFailed());
             case ContainerCommand.TakeSection take -> StreamCommands.take(tx, take);
@@ -162,7 +163,7 @@ final class ContainerApplier {
                 true;
             case ContainerCommand.CreateFile _,ContainerCommand.CloseFile _,ContainerCommand.DropFile _,ContainerCommand.AbandonWrite _,ContainerCommand.AcknowledgeChanges _,ContainerCommand.CarryOut _,ContainerCommand.StopFollowing _,ContainerCommand.KeepCopy _,ContainerCommand.EndCopy _,ContainerCommand.DropFollower _,ContainerCommand.NoteCount _,ContainerCommand.CorrectUsage _,ContainerCommand.RemoveExpired _,ContainerCommand.DropLeftBehind _,ContainerCommand.DropExpired _,ContainerCommand.SettleGarbage _,ContainerCommand.DeferGarbage _,ContainerCommand.ExpectCopies _,ContainerCommand.TakeCopies _,ContainerCommand.GiveUpShares _,ContainerCommand.NoteProofs _,ContainerCommand.ReleaseIntents _,ContainerCommand.AdvanceIntent _,ContainerCommand.IndexFileTimes _,ContainerCommand.IndexChunks _ ->
                 false;
-            case ContainerCommand.StartJournal _,ContainerCommand.AbandonFile _ -> false;
+            case ContainerCommand.StartJournal _,ContainerCommand.ResumeFile _,ContainerCommand.AbandonFile _ -> false;
         };
     }
 

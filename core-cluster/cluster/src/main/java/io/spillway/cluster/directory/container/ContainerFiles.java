@@ -23,6 +23,7 @@ import java.util.function.Function;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * next start.
  */
 public final class ContainerFiles implements AutoCloseable {
-    public static final String ABANDONED = "the bucket's metadata is lost on every node; see \"spillway salvage --help\"";
+    public static final String ABANDONED = ObjectStoreException.Damaged.LOST_BUCKET;
 
     private static final Logger LOG = LoggerFactory.getLogger(ContainerFiles.class);
     /** Files are spread over 256 folders by the first two digits of the reference. */
@@ -198,8 +199,9 @@ public final class ContainerFiles implements AutoCloseable {
             }
             return entry;
         } catch (DamagedFileException e) {
-            quarantine(ref, e);
-            throw e;
+            DamagedFileException cause = isAbandoned(ref) ? new DamagedFileException(ABANDONED, e) : e;
+            quarantine(ref, cause);
+            throw cause;
         }
     }
 
@@ -240,6 +242,24 @@ public final class ContainerFiles implements AutoCloseable {
         } catch (DamagedFileException _) {
             return false;
         }
+    }
+
+    /** Whether the file opens, though it may be quarantined. */
+    public boolean opens(ContainerRef ref) {
+        if (!exists(ref)) {
+            return false;
+        }
+        try {
+            acquire(ref).file.logged().release();
+            return true;
+        } catch (DamagedFileException _) {
+            return false;
+        }
+    }
+
+    /** Ends a quarantine; the alarm stays. */
+    public void resume(ContainerRef ref) {
+        damaged.remove(ref);
     }
 
     /** Takes a container out of use until the next start. */

@@ -43,6 +43,7 @@ import io.spillway.cluster.directory.raft.ProposalRefused;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupSurvey;
@@ -305,7 +306,8 @@ final class DirectoryGroup implements AutoCloseable {
                 refusal = new Refusal.Busy("another node is the leader now");
                 break;
             }
-            if (isHere && command instanceof ContainerCommand.AbandonFile(ContainerRef ref) && !repairs.isLostEverywhere(ref)) {
+            if (isHere && command instanceof ContainerCommand.AbandonFile(ContainerRef ref, boolean force)
+                    && !repairs.isLostEverywhere(ref, force)) {
                 refusal = new Refusal.ConditionFailed();
                 break;
             }
@@ -596,7 +598,11 @@ final class DirectoryGroup implements AutoCloseable {
             return new ObjectStoreException.Unavailable("bucket " + ref + " is no longer there", RETRY_AFTER, e);
         }
         repairs.metByReader(ref);
-        return new ObjectStoreException.Damaged(String.valueOf(e.getMessage()), e);
+        String name = root.map(RootView::namespace).orElse(files().namespace()).byRef(ref).map(entry -> entry.name().value()).orElse("");
+        return new ObjectStoreException.Damaged("bucket " + name + ": " + e.getMessage()
+                + (e instanceof DamagedRowException || files().containers().isAbandoned(ref)
+                        ? ""
+                        : "; if no node has it intact, see \"spillway salvage --help\""), e);
     }
 
     /** Why nothing can be added now; empty while it can. */

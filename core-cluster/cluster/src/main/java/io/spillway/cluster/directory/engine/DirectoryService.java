@@ -69,8 +69,7 @@ public final class DirectoryService implements NodeCall.Service {
             }
             case INTACT -> {
                 requireApplied(call);
-                boolean intact = group.files().containers().isIntact(new ContainerRef(call.parameter("file").orElse("")));
-                call.answer(200, new byte[]{(byte) (intact ? 1 : 0)});
+                call.answer(200, FileRepairs.state(group, new ContainerRef(call.parameter("file").orElse(""))));
             }
             case SNAPSHOT -> snapshot(call);
             default -> serveAsLeader(call);

@@ -1,10 +1,13 @@
 package io.spillway.cluster.directory.engine;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Puts good files of other members in the place of damaged ones. Until that is done, this member does not lead: it has not
  * applied what the others have. A member that is alone can only refuse. A file that all members lack is abandoned, and left to a salvage.
+ * One with a bad row on all members goes on without the commands that met it.
  */
 final class FileRepairs implements GroupApplier.Damages {
     private static final Logger LOG = LoggerFactory.getLogger(FileRepairs.class);
@@ -41,6 +45,8 @@ final class FileRepairs implements GroupApplier.Damages {
     /** As many as there are damaged files. */
     private final Set<ContainerRef> under = ConcurrentHashMap.newKeySet();
     private final Set<ContainerRef> met = ConcurrentHashMap.newKeySet();
+    /** Files whose bad row has cost a leader change. The next leader may have the same row, so it costs no second one. */
+    private final Set<ContainerRef> badRows = ConcurrentHashMap.newKeySet();
     private long handedOver = System.nanoTime() - 2 * SELDOM;
 
     FileRepairs(DirectoryGroup group) {
@@ -68,7 +74,11 @@ final class FileRepairs implements GroupApplier.Damages {
         }
         Thread.ofVirtual().name("directory-repair").start(() -> {
             try {
-                if (group.leads() && survey(ref) == Copies.SOME && mayHandOver()) {
+                Copies copies = survey(ref);
+                if (copies == Copies.ABANDONED && !group.files().containers().isAbandoned(ref)) {
+                    propose(new ContainerCommand.AbandonFile(ref));
+                } else if (group.leads() && copies == Copies.SOME && mayHandOver()
+                        && (!group.files().containers().isIntact(ref) || badRows.add(ref))) {
                     group.handOver();
                 }
                 for (int i = 0; i < TRIES && !group.isClosed() && DirectoryGroup.pause(BETWEEN); i++) {
@@ -90,19 +100,37 @@ final class FileRepairs implements GroupApplier.Damages {
     }
 
     private void repair(ContainerRef ref) {
-        do {
-            Copies copies = survey(ref);
-            if (copies == Copies.NONE) {
-                Outcome _ = group.propose(group.newOperation(), Origin.APPLIANCE, new ContainerCommand.AbandonFile(ref), ASKING);
-            } else if (copies == Copies.SOME && group.leads()) {
-                group.handOver();
-                continue;
-            }
-            if (group.files().containers().isAbandoned(ref) || copies == Copies.SOME && replace(ref)) {
-                under.remove(ref);
+        while (!group.isStarted() || !closeGap(ref)) {
+            if (group.isClosed() || !DirectoryGroup.pause(BETWEEN)) {
                 return;
             }
-        } while (!group.isClosed() && DirectoryGroup.pause(BETWEEN));
+        }
+        under.remove(ref);
+        if (!group.isClosed() && group.applier().gap(ref).isPresent()) {
+            boolean _ = isElsewhere(ref);
+        }
+    }
+
+    private boolean closeGap(ContainerRef ref) {
+        Optional<GroupApplier.Gap> gap = group.applier().gap(ref);
+        Copies copies = survey(ref);
+        if (gap.isEmpty() || !gap.equals(group.applier().gap(ref))) {
+            return true;
+        }
+        if (copies == Copies.ABANDONED || copies == Copies.NONE) {
+            propose(new ContainerCommand.AbandonFile(ref));
+        } else if (copies == Copies.SAME_GAP && group.leads()) {
+            propose(new ContainerCommand.ResumeFile(ref, gap.get().from()));
+        } else if (copies == Copies.SOME && group.leads()) {
+            group.handOver();
+        } else if (copies == Copies.SOME) {
+            return replace(ref);
+        }
+        return !gap.equals(group.applier().gap(ref));
+    }
+
+    private void propose(ContainerCommand command) {
+        Outcome _ = group.propose(group.newOperation(), Origin.APPLIANCE, command, ASKING);
     }
 
     private boolean replace(ContainerRef ref) {
@@ -117,15 +145,46 @@ final class FileRepairs implements GroupApplier.Damages {
         }
     }
 
-    /** Whether other members have a file intact. */
+    /** What the members have of a file. The ordinals travel between nodes. */
     private enum Copies {
-        SOME, NONE, UNKNOWN
+        /** It opens nowhere. */
+        NONE,
+        /** Another member has it intact. */
+        SOME,
+        /** It opens somewhere, so only an operator may give it up. */
+        DAMAGED,
+        /** The same entry has met a bad row everywhere. */
+        SAME_GAP,
+        /** A member that joined later learns this from the others. */
+        ABANDONED, UNKNOWN
     }
 
-    boolean isLostEverywhere(ContainerRef ref) {
+    /** This member's answer to a survey. */
+    static byte[] state(DirectoryGroup group, ContainerRef ref) {
         ContainerFiles files = group.files().containers();
-        return files.isAbandoned(ref) || group.files().index().known(ref) == WorkIndex.Known.MADE && !files.isIntact(ref)
-                && (group.others().isEmpty() || survey(ref) == Copies.NONE);
+        Optional<Long> gap = group.applier().gap(ref).filter(GroupApplier.Gap::resumable).map(GroupApplier.Gap::from);
+        Copies own;
+        if (files.isIntact(ref)) {
+            own = Copies.SOME;
+        } else if (files.opens(ref)) {
+            own = gap.isPresent() ? Copies.SAME_GAP : Copies.DAMAGED;
+        } else {
+            own = files.isAbandoned(ref) ? Copies.ABANDONED : Copies.NONE;
+        }
+        return ByteBuffer.allocate(1 + Long.BYTES).put((byte) List.of(Copies.values()).indexOf(own))
+                .putLong(own == Copies.SAME_GAP ? gap.orElseThrow() : 0).array();
+    }
+
+    boolean isLostEverywhere(ContainerRef ref, boolean force) {
+        ContainerFiles files = group.files().containers();
+        if (files.isAbandoned(ref) || group.files().index().known(ref) != WorkIndex.Known.MADE || files.isIntact(ref)) {
+            return files.isAbandoned(ref);
+        }
+        return switch (group.others().isEmpty() ? Copies.values()[state(group, ref)[0]] : survey(ref)) {
+            case NONE, ABANDONED -> true;
+            case DAMAGED, SAME_GAP -> force;
+            case SOME, UNKNOWN -> false;
+        };
     }
 
     private Copies survey(ContainerRef ref) {
@@ -134,13 +193,21 @@ final class FileRepairs implements GroupApplier.Damages {
         }
         OtherMembers others = group.others().orElseThrow();
         List<NodeAddress> members = group.members().stream().map(GroupMember::addressOf).toList();
-        Copies found = members.isEmpty() ? Copies.UNKNOWN : Copies.NONE;
+        byte[] own = state(group, ref);
+        long applied = Math.max(group.appliedIndex(), group.applier().applied().index());
+        Copies found = members.isEmpty() || Copies.values()[own[0]] == Copies.SOME ? Copies.UNKNOWN : Copies.values()[own[0]];
         for (NodeAddress member : members) {
+            if (member.equals(others.self().address())) {
+                continue;
+            }
             try {
-                if (!member.equals(others.self().address()) && others.client(member).call("GET",
-                        others.path(DirectoryService.INTACT + "?file=" + ref + "&applied=" + group.appliedIndex()), new byte[0], ASKING)[0] != 0) {
-                    return Copies.SOME;
+                byte[] answer = others.client(member).call("GET",
+                        others.path(DirectoryService.INTACT + "?file=" + ref + "&applied=" + applied), new byte[0], ASKING);
+                Copies theirs = Copies.values()[answer[0]];
+                if (theirs == Copies.SOME || theirs == Copies.ABANDONED) {
+                    return theirs;
                 }
+                found = found == Copies.UNKNOWN || Arrays.equals(own, answer) ? found : Copies.DAMAGED;
             } catch (IOException e) {
                 // A member of format 23 refuses the question, and may well have the file.
                 if (e instanceof RefusedCall && !group.level().isAtLeast(FormatLevel.V24)) {

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ import io.spillway.cluster.directory.container.ContainerWork;
 import io.spillway.cluster.directory.raft.BatchApplier;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,13 +61,16 @@ final class GroupApplier implements BatchApplier {
     private volatile @Nullable RuntimeException fence;
     private volatile boolean replaying = true;
     /** The first entry that each damaged container lacks. */
-    private final Map<ContainerRef, Long> held = new ConcurrentHashMap<>();
+    private final Map<ContainerRef, Gap> held = new ConcurrentHashMap<>();
     private volatile long time;
     private volatile long settingsIndex = Long.MAX_VALUE;
     /** Written by the one thread that applies. */
     private volatile long registryChanges;
     private volatile long relocations;
     private volatile long shortWrites;
+
+    /** @param resumable whether only a row is bad, and this member cannot have acknowledged an entry of the gap before a restart */
+    record Gap(long from, boolean resumable) {}
 
     /** What is to be done about a damaged file. */
     interface Damages {
@@ -146,7 +151,17 @@ final class GroupApplier implements BatchApplier {
      * run, so the log keeps them until the file is repaired and a start applies them.
      */
     long heldFrom() {
-        return held.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
+        return held.values().stream().mapToLong(Gap::from).min().orElse(Long.MAX_VALUE);
+    }
+
+    /** Waits for the entry that is being applied. */
+    Optional<Gap> gap(ContainerRef ref) {
+        applying.lock();
+        try {
+            return Optional.ofNullable(held.get(ref));
+        } finally {
+            applying.unlock();
+        }
     }
 
     /** Stops the node's use of the directory's volume, for good. */
@@ -340,6 +355,12 @@ final class GroupApplier implements BatchApplier {
             if (!files.containers().exists(ref) && !makeFile(position, ref, operations)) {
                 return refuse(operations, new Refusal.NoSuchContainer());
             }
+            Gap gap = held.get(ref);
+            boolean resumes = gap != null
+                    && operations.stream().map(Operation::command).anyMatch(new ContainerCommand.ResumeFile(ref, gap.from)::equals);
+            if (resumes) {
+                return resume(position, ref, operations);
+            }
             ContainerFile.Applied result = files.containers().use(ref, file -> file.apply(position, operations));
             works.put(ref, result.work());
             return result.outcomes();
@@ -351,7 +372,7 @@ final class GroupApplier implements BatchApplier {
             if (replaying || elsewhere) {
                 // What follows must not be applied over the gap.
                 files.containers().quarantine(ref, e);
-                held.putIfAbsent(ref, position.index());
+                held.putIfAbsent(ref, new Gap(position.index(), e instanceof DamagedRowException && !replaying));
             }
             if (elsewhere) {
                 byte[] answer = CommandCodec.encode(new Outcome.Unknown(String.valueOf(e.getMessage())));
@@ -359,6 +380,20 @@ final class GroupApplier implements BatchApplier {
             }
             return refuse(operations, new Refusal.Damaged(String.valueOf(e.getMessage())));
         }
+    }
+
+    /** Moves the file past its gap, durably, so that no replay applies a part of it. The entry's other commands are retried. */
+    private List<byte[]> resume(LogPosition position, ContainerRef ref, List<Operation> operations) {
+        files.containers().resume(ref);
+        ContainerFile.Applied _ = files.containers().use(ref, file -> {
+            ContainerFile.Applied skipped = file.apply(position, List.of());
+            file.logged().flush();
+            return skipped;
+        });
+        held.remove(ref);
+        return operations.stream().map(operation -> CommandCodec.encode(operation.command() instanceof ContainerCommand.ResumeFile
+                ? new Outcome.Done()
+                : new Outcome.Unknown("the bucket has a damaged row"))).toList();
     }
 
     /** Makes the file of a container that is new. Answers false if there is no such container. */

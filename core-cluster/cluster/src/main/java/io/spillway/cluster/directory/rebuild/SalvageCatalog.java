@@ -1,8 +1,11 @@
 package io.spillway.cluster.directory.rebuild;
 
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
@@ -24,7 +27,7 @@ public final class SalvageCatalog implements AutoCloseable {
     private final Database file;
 
     /** A version or marker of the backup, or else a version or upload that only chunks or packs name. */
-    public record Item(VersionId id, boolean backedUp) {}
+    public record Item(VersionId id, boolean backedUp, boolean superseded) {}
 
     public SalvageCatalog(Path path) {
         Database.create(path, FORMAT, _ -> {});
@@ -62,10 +65,20 @@ public final class SalvageCatalog implements AutoCloseable {
         return file.one("SELECT key FROM item WHERE key>? ORDER BY key LIMIT 1", row -> ObjectKey.fromUtf8(row.bytes(1)), key);
     }
 
-    /** Oldest first. */
+    /** Oldest first. A write that the backup lacks, though it has a later one, has probably failed: it goes below that one. */
     public synchronized List<Item> items(ObjectKey key) {
-        return file.all("SELECT id, stamp FROM item WHERE key=? ORDER BY stamp, id",
-                row -> new Item(new VersionId(row.text(1)), row.number(2) != AFTER_BACKUP), key.utf8());
+        List<Item> all = file.all("SELECT id, stamp FROM item WHERE key=? ORDER BY stamp, id",
+                row -> new Item(new VersionId(row.text(1)), row.number(2) != AFTER_BACKUP, false), key.utf8());
+        Queue<Item> unknown = new ArrayDeque<>(all.stream().filter(item -> !item.backedUp).toList());
+        List<Item> ordered = new ArrayList<>();
+        for (Item known : all.stream().filter(Item::backedUp).toList()) {
+            while (!unknown.isEmpty() && unknown.element().id.written().isBefore(known.id.written())) {
+                ordered.add(new Item(unknown.remove().id, false, true));
+            }
+            ordered.add(known);
+        }
+        ordered.addAll(unknown);
+        return ordered;
     }
 
     @Override

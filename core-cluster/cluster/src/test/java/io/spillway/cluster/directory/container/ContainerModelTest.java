@@ -154,8 +154,19 @@ class ContainerModelTest {
             BackupIncrement.apply(merged, next);
         }
         file.copyTo(next, Long.MAX_VALUE);
+        assertUnusedJournalStops(file, log.getLast().position, BackupIncrement.markOf(merged));
         file.close();
         assertThat(dump(merged)).isEqualTo(dump(next));
+    }
+
+    private void assertUnusedJournalStops(ContainerFile file, LogPosition last, long mark) {
+        var _ = file.logged().write(database -> database.update("INSERT INTO journal VALUES (1000000,?,'',0,0,0)", mark));
+        for (int i = 1; i <= 2; i++) {
+            file.apply(new LogPosition(last.term(), last.index() + i), List.of(new Operation(new OperationId("e".repeat(31) + i),
+                    Instant.ofEpochMilli(mark).plusSeconds(i), new ContainerCommand.StartJournal(REF)).at(FormatLevel.V24)));
+            assertThat(BackupIncrement.isTracked(file)).as("stopped, then started again").isEqualTo(i == 2);
+        }
+        assertThat(BackupIncrement.write(file, mark, folder.resolve("stale.db"), Long.MAX_VALUE)).isFalse();
     }
 
     private static Consumer<Entry> applyTo(ContainerFile file) {

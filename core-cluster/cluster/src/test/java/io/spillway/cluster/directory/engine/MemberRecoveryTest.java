@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -247,6 +249,9 @@ class MemberRecoveryTest {
             node.engine().group().files().containers().quarantine(lost, new DamagedFileException("damaged"));
         }
 
+        assertThat(a.engine().propose(new ContainerCommand.AbandonFile(lost))).as("it still opens")
+                .isEqualTo(new Outcome.Refused(new Refusal.ConditionFailed()));
+        assertThat(a.engine().propose(new ContainerCommand.AbandonFile(lost, true))).isEqualTo(new Outcome.Done());
         assertThatThrownBy(() -> a.engine().propose(writes.inline(lost, "key", 10)).applied()).hasMessageContaining("salvage");
 
         put(a, buckets.getLast(), "key");
@@ -255,6 +260,43 @@ class MemberRecoveryTest {
             assertThat(node.engine().group().applier().heldFrom()).isEqualTo(Long.MAX_VALUE);
             assertThat(node.engine().term()).isEqualTo(term);
             assertThat(file(node.path(), lost)).doesNotExist();
+        }
+        Node late = nodes.join("d");
+        assertThat(a.engine().propose(writes.inline(lost, "key", 10))).isInstanceOf(Outcome.Refused.class);
+        awaitLogReleased(late);
+        assertThat(late.engine().group().files().containers().isAbandoned(lost)).isTrue();
+    }
+
+    private static void awaitLogReleased(Node node) throws Exception {
+        node.engine().awaitCurrent();
+        for (int i = 0; i < 300 && node.engine().group().applier().heldFrom() != Long.MAX_VALUE; i++) {
+            Thread.sleep(100);
+        }
+        assertThat(node.engine().group().applier().heldFrom()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    @Tag("faults")
+    void aBadRowOnAllMembersCostsOnlyItsObject() throws Exception {
+        ContainerRef bucket = buckets(1).getFirst();
+        List<Node> all = List.of(a, nodes.join("b"), nodes.join("c"));
+        put(a, bucket, "bad");
+        long term = nodes.leader().engine().term();
+        for (Node node : all) {
+            node.engine().awaitCurrent();
+            var _ = node.engine().group().use(bucket, open -> open.logged().write(file -> file.update("UPDATE version SET crc=crc+1")));
+        }
+
+        DirectoryGroup group = a.engine().group();
+        assertThat(group.propose(group.newOperation(), Origin.APPLIANCE, writes.inline(bucket, "bad", 10), Duration.ofSeconds(2)))
+                .isNotInstanceOf(Outcome.Applied.class);
+        put(a, bucket, "good");
+
+        for (Node node : all) {
+            awaitLogReleased(node);
+            assertThat(node.engine().term()).isEqualTo(term);
+            boolean found = node.engine().group().use(bucket, open -> open.read(reads -> reads.current(new ObjectKey("good")).isPresent()));
+            assertThat(found).isTrue();
         }
     }
 }
