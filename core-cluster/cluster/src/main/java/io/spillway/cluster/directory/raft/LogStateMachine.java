@@ -58,7 +58,7 @@ final class LogStateMachine extends BaseStateMachine {
     private volatile boolean leads;
     private volatile long purgeable = Long.MAX_VALUE;
     /** What Ratis has as its snapshot. It ends the member when it is told an earlier one, also after a restart. */
-    private volatile long purged;
+    private long purged;
     private volatile @Nullable Thread writer;
     private @Nullable Path syncedSegment;
 
@@ -140,10 +140,10 @@ final class LogStateMachine extends BaseStateMachine {
         return position == null ? null : new FileListSnapshotInfo(List.of(), position.term(), position.index());
     }
 
-    /** The log is purged up to the answer; never past this, whatever is durable. Returns false if it has been purged further already. */
-    boolean keepBehind(long index) {
+    /** The log is purged up to the answer; never past this, whatever is durable. */
+    void keepBehind(long index) {
         purgeable = index;
-        return index >= purged;
+        
     }
 
     @Override

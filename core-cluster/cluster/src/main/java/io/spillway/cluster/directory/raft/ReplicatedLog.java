@@ -209,11 +209,10 @@ public final class ReplicatedLog implements AutoCloseable {
     public synchronized void durableUpTo(LogPosition position) throws IOException {
         RaftMember running = member;
         running.machine().publishDurable(position);
-        if (running.hasLeft() || !running.machine().keepBehind(
-                purgeable(running))) {
-            // Ratis would refuse the request, or leave it unanswered until its timeout.
+        if (running.hasLeft()) {
             return;
         }
+        running.machine().keepBehind(purgeable(running));
         RaftClientReply reply = running.server()
                 .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
                         calls.incrementAndGet(), PURGE_LIMIT.toMillis(), 1));
