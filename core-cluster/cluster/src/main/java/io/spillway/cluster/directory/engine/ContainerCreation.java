@@ -45,7 +45,7 @@ final class ContainerCreation {
     /** Far more than are made or removed at the same moment. */
     private static final int LOCKS = 64;
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
     private final int page;
     private final BucketPlacement placement;
     /**
@@ -54,20 +54,20 @@ final class ContainerCreation {
      */
     private final List<ReentrantLock> driving = Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
 
-    ContainerCreation(DirectoryRouter group, Groups groups) {
-        this(group, groups, PAGE);
+    ContainerCreation(DirectoryRouter router, Groups groups) {
+        this(router, groups, PAGE);
     }
 
-    ContainerCreation(DirectoryRouter group, Groups groups, int page) {
-        this.placement = new BucketPlacement(groups, group.root());
-        this.group = group;
+    ContainerCreation(DirectoryRouter router, Groups groups, int page) {
+        this.placement = new BucketPlacement(groups, router.root());
+        this.router = router;
         this.page = page;
     }
 
     Outcome create(AccountName account, ContainerName name, Optional<StoragePolicyName> storagePolicy,
             boolean locking) {
         return begin(new ReserveName(account, name, storagePolicy,
-                group.settings().accountLimits().getOrDefault(Limit.BUCKETS, Long.MAX_VALUE), locking));
+                router.settings().accountLimits().getOrDefault(Limit.BUCKETS, Long.MAX_VALUE), locking));
     }
 
     Outcome adopt(ContainerEntry container) {
@@ -80,15 +80,15 @@ final class ContainerCreation {
 
     /** Begins what a command is the first step of, and goes on to its end. The member that leads does it, since others take no turns. */
     Outcome begin(Command first) {
-        if (!group.root().leads()) {
-            return group.root().replica().map(replica -> replica.elsewhere(DirectoryService.CONTAINER, first)).orElseGet(() -> forward(first));
+        if (!router.root().leads()) {
+            return router.root().replica().map(replica -> replica.elsewhere(DirectoryService.CONTAINER, first)).orElseGet(() -> forward(first));
         }
-        long term = group.root().term();
+        long term = router.root().term();
         return switch (first) {
-            case ReserveName reserve -> finish(reserve.name(), group.proposeHere(term, reserve));
-            case AdoptContainer adopted -> finish(adopted.container().name(), group.proposeHere(term, adopted));
+            case ReserveName reserve -> finish(reserve.name(), router.proposeHere(term, reserve));
+            case AdoptContainer adopted -> finish(adopted.container().name(), router.proposeHere(term, adopted));
             case BeginClosing(ContainerRef ref) -> alone(ref, () -> {
-                Outcome begun = group.proposeHere(term, first);
+                Outcome begun = router.proposeHere(term, first);
                 return begun instanceof Outcome.Done ? finishClosing(term, ref) : begun;
             });
             case Command other -> throw new IllegalArgumentException("no container begins or ends by " + other);
@@ -97,10 +97,10 @@ final class ContainerCreation {
 
     /** Removes a bucket whose file is lost on every member. On the leader only. */
     Outcome discard(ContainerRef ref) {
-        long term = group.root().term();
+        long term = router.root().term();
         return alone(ref, () -> {
             for (Command step : List.of(new ContainerCommand.AbandonFile(ref), new BeginClosing(ref), new FreeName(ref))) {
-                Outcome outcome = group.proposeHere(term, step);
+                Outcome outcome = router.proposeHere(term, step);
                 if (!(outcome instanceof Outcome.Done)) {
                     return outcome;
                 }
@@ -110,9 +110,9 @@ final class ContainerCreation {
     }
 
     private Outcome forward(Command first) {
-        Outcome outcome = new RoutedProposal(group, group.newOperation(), Origin.APPLIANCE, first, OptionalLong.empty())
+        Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, first, OptionalLong.empty())
                 .forward(GroupMap.ROOT, DirectoryService.CONTAINER, Directory.PATIENCE);
-        boolean _ = group.root().catchUp();
+        boolean _ = router.root().catchUp();
         return outcome;
     }
 
@@ -129,7 +129,7 @@ final class ContainerCreation {
             }
             case Outcome.Refused(Refusal.NameTaken _) -> {
                 // Its creation may have stopped half way; then this caller finds it made.
-                group.namespace().byName(name).ifPresent(holder -> driveOn(holder.ref()));
+                router.namespace().byName(name).ifPresent(holder -> driveOn(holder.ref()));
                 yield reserved;
             }
             case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> reserved;
@@ -142,15 +142,15 @@ final class ContainerCreation {
     }
 
     private Outcome finishCreating(long term, ContainerEntry entry) {
-        Outcome placed = placement.place(entry.ref()).map(home -> group.proposeHere(term, home)).orElseGet(Outcome.Done::new);
+        Outcome placed = placement.place(entry.ref()).map(home -> router.proposeHere(term, home)).orElseGet(Outcome.Done::new);
         if (!(placed instanceof Outcome.Done)) {
             return placed;
         }
-        Outcome made = group.proposeHere(term,
-                new CreateFile(entry.ref(), entry.account(), entry.name(), group.settings().site(),
+        Outcome made = router.proposeHere(term,
+                new CreateFile(entry.ref(), entry.account(), entry.name(), router.settings().site(),
                         entry.state() == ContainerEntry.State.CREATING_LOCKING,
                         entry.state() == ContainerEntry.State.CREATING_FOLLOWING));
-        return made instanceof Outcome.Done ? group.proposeHere(term, new Activate(entry.ref())) : made;
+        return made instanceof Outcome.Done ? router.proposeHere(term, new Activate(entry.ref())) : made;
     }
 
     private Outcome alone(ContainerRef ref, Supplier<Outcome> steps) {
@@ -165,11 +165,11 @@ final class ContainerCreation {
 
     /** The file decides: closed, it takes no more writes and the name becomes free; not empty, it stays in use. */
     private Outcome finishClosing(long term, ContainerRef ref) {
-        Outcome closed = group.proposeHere(term, new CloseFile(ref, Optional.of(group.settings().graces())));
+        Outcome closed = router.proposeHere(term, new CloseFile(ref, Optional.of(router.settings().graces())));
         return switch (closed) {
-            case Outcome.Applied _ -> group.proposeHere(term, new FreeName(ref));
+            case Outcome.Applied _ -> router.proposeHere(term, new FreeName(ref));
             case Outcome.Refused _ -> {
-                Outcome back = group.proposeHere(term, new Activate(ref));
+                Outcome back = router.proposeHere(term, new Activate(ref));
                 yield back instanceof Outcome.Done
                         ? closed
                         : new Outcome.Unknown("the bucket could not be taken back into use yet");
@@ -180,19 +180,19 @@ final class ContainerCreation {
 
     /** Goes on with every creation and removal that is not over. */
     void driveOn() {
-        if (!group.root().leads()) {
+        if (!router.root().leads()) {
             return;
         }
-        List<ContainerEntry> unsettled = group.namespace().unsettled(Optional.empty(), page);
+        List<ContainerEntry> unsettled = router.namespace().unsettled(Optional.empty(), page);
         while (!unsettled.isEmpty()) {
             unsettled.forEach(entry -> driveOn(entry.ref()));
-            unsettled = group.namespace().unsettled(Optional.of(unsettled.getLast().ref()), page);
+            unsettled = router.namespace().unsettled(Optional.of(unsettled.getLast().ref()), page);
         }
     }
 
     private Outcome driveOn(ContainerRef ref) {
-        long term = group.root().term();
-        return alone(ref, () -> group.namespace().byRef(ref).map(entry -> switch (entry.state()) {
+        long term = router.root().term();
+        return alone(ref, () -> router.namespace().byRef(ref).map(entry -> switch (entry.state()) {
             case CREATING, CREATING_LOCKING, CREATING_FOLLOWING -> finishCreating(term, entry);
             case ACTIVE -> new Outcome.Done();
             case CLOSING -> finishClosing(term, ref);
@@ -201,12 +201,12 @@ final class ContainerCreation {
     }
 
     private Outcome drain(long term, ContainerRef ref) {
-        if (!group.index().isDrained(ref)) {
+        if (!router.index().isDrained(ref)) {
             return new Outcome.Done();
         }
-        Outcome dropped = group.proposeHere(term, new DropFile(ref));
+        Outcome dropped = router.proposeHere(term, new DropFile(ref));
         boolean over = dropped instanceof Outcome.Done
                 || dropped instanceof Outcome.Refused(Refusal.NoSuchContainer _);
-        return over ? group.proposeHere(term, new Forget(ref)) : dropped;
+        return over ? router.proposeHere(term, new Forget(ref)) : dropped;
     }
 }

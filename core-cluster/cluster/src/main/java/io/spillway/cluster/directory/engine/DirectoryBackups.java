@@ -34,15 +34,15 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     /** A smaller file is always backed up in full, and its writes pay for no journal. */
     private static final long INCREMENTAL_FROM = 1 << 20;
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryBackups(DirectoryRouter group) {
-        this.group = group;
+    DirectoryBackups(DirectoryRouter router) {
+        this.router = router;
     }
 
     @Override
     public List<ContainerRef> containers(Optional<ContainerRef> after, int limit) {
-        return group.activeRefs(after, limit);
+        return router.activeRefs(after, limit);
     }
 
     @Override
@@ -52,9 +52,9 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
 
     @Override
     public Copy copyTo(ContainerRef container, Path file, Optional<Long> since) throws ObjectStoreException, IOException {
-        if (since.isEmpty() && group.level().isAtLeast(FormatLevel.V24)
-                && group.read(container, ContainerReads::copyBytes) > INCREMENTAL_FROM) {
-            Outcome.Applied _ = group.propose(new ContainerCommand.StartJournal(container)).applied();
+        if (since.isEmpty() && router.level().isAtLeast(FormatLevel.V24)
+                && router.read(container, ContainerReads::copyBytes) > INCREMENTAL_FROM) {
+            Outcome.Applied _ = router.propose(new ContainerCommand.StartJournal(container)).applied();
         }
         return write(container, file, since);
     }
@@ -65,14 +65,14 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
 
     private Copy write(ContainerRef container, Path file, Optional<Long> since) throws ObjectStoreException, IOException {
         refuseExisting(file);
-        long needed = since.isPresent() ? 0 : group.read(container, ContainerReads::copyBytes);
-        long room = DirectoryRoom.forCopy(group.settings(), file);
+        long needed = since.isPresent() ? 0 : router.read(container, ContainerReads::copyBytes);
+        long room = DirectoryRoom.forCopy(router.settings(), file);
         if (needed > room) {
             throw noRoom(needed, room, file);
         }
         Kind kind;
         try {
-            kind = group.use(container, open -> {
+            kind = router.use(container, open -> {
                 boolean tracked = BackupIncrement.isTracked(open);
                 if (tracked && since.isPresent() && BackupIncrement.write(open, since.get(), file, room)) {
                     return Kind.INCREMENT;
@@ -122,7 +122,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     public long copyNamespaceTo(Path file) throws ObjectStoreException, IOException {
         refuseExisting(file);
         try {
-            group.namespace().copyTo(file);
+            router.namespace().copyTo(file);
             return NamespaceFile.appliedIndexOf(file);
         } catch (DamagedFileException e) {
             throw new ObjectStoreException.Damaged(String.valueOf(e.getMessage()), e);
@@ -139,18 +139,18 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
 
     @Override
     public void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain) throws ObjectStoreException {
-        Outcome.Applied _ = group.propose(new RecordBackup(container, backup, sequence,
-                chain.filter(_ -> group.level().isAtLeast(FormatLevel.V24)))).applied();
+        Outcome.Applied _ = router.propose(new RecordBackup(container, backup, sequence,
+                chain.filter(_ -> router.level().isAtLeast(FormatLevel.V24)))).applied();
     }
 
     @Override
     public List<Recorded> recorded(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::backups);
+        return router.read(container, ContainerReads::backups);
     }
 
     @Override
     public long lastCommit(ContainerRef container, List<IntentId> committed) throws ObjectStoreException {
-        return group.read(container, reads -> reads.lastCommit(committed));
+        return router.read(container, reads -> reads.lastCommit(committed));
     }
 
     @Override

@@ -30,21 +30,21 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryCandidates implements Candidates {
     private static final int CONTAINERS = 1000;
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryCandidates(DirectoryRouter group) {
-        this.group = group;
+    DirectoryCandidates(DirectoryRouter router) {
+        this.router = router;
     }
 
     @Override
     public List<ContainerEntry> containers(Optional<ContainerName> after, int limit) {
-        return group.<ContainerEntry>page(last -> group.namespace().active(last.map(ContainerEntry::name).or(() -> after), limit).stream()
+        return router.<ContainerEntry>page(last -> router.namespace().active(last.map(ContainerEntry::name).or(() -> after), limit).stream()
                 .map(DirectoryCandidates::entry).toList(), ContainerEntry::ref, limit);
     }
 
     @Override
     public Optional<ContainerEntry> container(ContainerRef ref) {
-        return group.namespace().byRef(ref).filter(entry -> !entry.state().isCreating())
+        return router.namespace().byRef(ref).filter(entry -> !entry.state().isCreating())
                 .map(DirectoryCandidates::entry);
     }
 
@@ -56,9 +56,9 @@ final class DirectoryCandidates implements Candidates {
     public List<Candidate> page(ContainerRef container, CandidateFilter filter, Optional<ObjectKey> after, int limit)
             throws ObjectStoreException {
         return switch (filter) {
-            case CandidateFilter.All _ -> group.read(container, reads -> reads.candidates(after, limit));
+            case CandidateFilter.All _ -> router.read(container, reads -> reads.candidates(after, limit));
             case CandidateFilter.Matching matching -> page(container,
-                    new CandidateWalk(matching, after, group.read(container, ContainerReads::hasFileTimeIndex)), limit);
+                    new CandidateWalk(matching, after, router.read(container, ContainerReads::hasFileTimeIndex)), limit);
         };
     }
 
@@ -66,35 +66,35 @@ final class DirectoryCandidates implements Candidates {
         List<Candidate> page = new ArrayList<>();
         while (page.size() < limit && !walk.isOver()) {
             int wanted = limit - page.size();
-            page.addAll(group.read(container, reads -> reads.candidates(walk, wanted)));
+            page.addAll(router.read(container, reads -> reads.candidates(walk, wanted)));
         }
         return page;
     }
 
     @Override
     public List<Outlines> outlines(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::outlines).stream()
-                .<Outlines>map(part -> () -> group.read(container, reads -> reads.outlines(part))).toList();
+        return router.read(container, ContainerReads::outlines).stream()
+                .<Outlines>map(part -> () -> router.read(container, reads -> reads.outlines(part))).toList();
     }
 
     @Override
     public List<Outlines> outlinesWithMetadata(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::outlines).stream()
-                .<Outlines>map(part -> () -> group.read(container, reads -> reads.outlinesWithMetadata(part))).toList();
+        return router.read(container, ContainerReads::outlines).stream()
+                .<Outlines>map(part -> () -> router.read(container, reads -> reads.outlinesWithMetadata(part))).toList();
     }
 
     @Override
     public Standing standing(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::standing);
+        return router.read(container, ContainerReads::standing);
     }
 
     @Override
     public List<ContainerEntry> withLifecycle() {
         List<ContainerEntry> found = new ArrayList<>();
-        List<ContainerRef> page = group.index().withLifecycle(Optional.empty(), CONTAINERS);
+        List<ContainerRef> page = router.index().withLifecycle(Optional.empty(), CONTAINERS);
         while (!page.isEmpty()) {
             page.forEach(ref -> container(ref).ifPresent(found::add));
-            page = group.index().withLifecycle(Optional.of(page.getLast()), CONTAINERS);
+            page = router.index().withLifecycle(Optional.of(page.getLast()), CONTAINERS);
         }
         found.sort(Comparator.comparing(container -> container.name().value()));
         return found;
@@ -102,13 +102,13 @@ final class DirectoryCandidates implements Candidates {
 
     @Override
     public boolean anyLifecycle() {
-        return group.only().map(only -> !only.files().index().withLifecycle(Optional.empty(), 1).isEmpty())
-                .orElseGet(new MergedWork(group)::anyLifecycle);
+        return router.only().map(only -> !only.files().index().withLifecycle(Optional.empty(), 1).isEmpty())
+                .orElseGet(new MergedWork(router)::anyLifecycle);
     }
 
     @Override
     public Optional<StoredLifecycle> lifecycle(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::lifecycle);
+        return router.read(container, ContainerReads::lifecycle);
     }
 
     @Override
@@ -120,9 +120,9 @@ final class DirectoryCandidates implements Candidates {
             @Override
             public Optional<List<Candidate>> next(int limit) throws ObjectStoreException {
                 if (walk == null) {
-                    boolean indexed = byFileAge && group.read(container, ContainerReads::hasFileTimeIndex);
+                    boolean indexed = byFileAge && router.read(container, ContainerReads::hasFileTimeIndex);
                     // The first policy that needs the index has it filled, a page for each step. A refusal only costs time.
-                    if (byFileAge && !indexed && group.propose(new IndexFileTimes(container)) instanceof Outcome.Done) {
+                    if (byFileAge && !indexed && router.propose(new IndexFileTimes(container)) instanceof Outcome.Done) {
                         return Optional.of(List.of());
                     }
                     walk = new ChangedWalk(changed, indexed);
@@ -130,7 +130,7 @@ final class DirectoryCandidates implements Candidates {
                 ChangedWalk begun = walk;
                 return begun.isOver()
                         ? Optional.empty()
-                        : Optional.of(group.read(container, reads -> reads.candidates(begun, limit)));
+                        : Optional.of(router.read(container, reads -> reads.candidates(begun, limit)));
             }
         };
     }
@@ -140,18 +140,18 @@ final class DirectoryCandidates implements Candidates {
         PlacedVersions walk = new PlacedVersions();
         return limit -> walk.isOver()
                 ? Optional.empty()
-                : Optional.of(group.read(container, reads -> reads.placed(walk, limit)));
+                : Optional.of(router.read(container, reads -> reads.placed(walk, limit)));
     }
 
     @Override
     public Optional<Place> place(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.place(key, version));
+        return router.read(container, reads -> reads.place(key, version));
     }
 
     @Override
     public void reviewed(ContainerRef container, Review review) throws ObjectStoreException {
-        Outcome outcome = group.propose(new NoteReview(container, review));
+        Outcome outcome = router.propose(new NoteReview(container, review));
         if (!(outcome instanceof Outcome.Done || outcome instanceof Outcome.Refused(Refusal.NoSuchContainer _))) {
             throw new IllegalStateException("the directory answered " + outcome.applied());
         }
@@ -159,24 +159,24 @@ final class DirectoryCandidates implements Candidates {
 
     @Override
     public Optional<Candidate> current(ContainerRef container, ObjectKey key) throws ObjectStoreException {
-        return group.read(container, reads -> reads.candidate(key));
+        return router.read(container, reads -> reads.candidate(key));
     }
 
     @Override
     public List<Optional<Candidate>> current(ContainerRef container, List<ObjectKey> keys)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.candidates(keys));
+        return router.read(container, reads -> reads.candidates(keys));
     }
 
     @Override
     public Optional<Candidate> exact(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.candidate(key, version));
+        return router.read(container, reads -> reads.candidate(key, version));
     }
 
     @Override
     public List<Candidate> former(ContainerRef container, Optional<VersionId> after, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.former(after, limit));
+        return router.read(container, reads -> reads.former(after, limit));
     }
 }

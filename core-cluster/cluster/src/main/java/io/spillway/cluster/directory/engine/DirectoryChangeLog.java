@@ -27,10 +27,10 @@ final class DirectoryChangeLog implements ChangeLog {
     /** Containers of the work index looked at in one step, to find those that wait for a follower. */
     private static final int PAGE = 256;
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryChangeLog(DirectoryRouter group) {
-        this.group = group;
+    DirectoryChangeLog(DirectoryRouter router) {
+        this.router = router;
     }
 
     private interface Look {
@@ -40,11 +40,11 @@ final class DirectoryChangeLog implements ChangeLog {
 
     /** A damaged container is passed over: its log cannot be read, and the others' must be. */
     private void lookAtUnread(Optional<ContainerRef> after, Consumer<ContainerRef> unavailable, Look look) throws ObjectStoreException {
-        List<ContainerRef> page = group.index().withUnreadChanges(after, PAGE);
+        List<ContainerRef> page = router.index().withUnreadChanges(after, PAGE);
         while (!page.isEmpty()) {
             for (ContainerRef ref : page) {
                 try {
-                    if (!group.read(ref, reads -> look.at(ref, reads))) {
+                    if (!router.read(ref, reads -> look.at(ref, reads))) {
                         return;
                     }
                 } catch (ObjectStoreException.Damaged _) {
@@ -53,7 +53,7 @@ final class DirectoryChangeLog implements ChangeLog {
                     unavailable.accept(ref);
                 }
             }
-            page = group.index().withUnreadChanges(Optional.of(page.getLast()), PAGE);
+            page = router.index().withUnreadChanges(Optional.of(page.getLast()), PAGE);
         }
     }
 
@@ -84,7 +84,7 @@ final class DirectoryChangeLog implements ChangeLog {
     @Override
     public Feed<Change> read(String follower, ContainerRef container, long after, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.changes(follower, after, limit));
+        return router.read(container, reads -> reads.changes(follower, after, limit));
     }
 
     @Override
@@ -94,11 +94,11 @@ final class DirectoryChangeLog implements ChangeLog {
 
     @Override
     public Page page(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException {
-        return group.read(container, reads -> reads.page(after, limit));
+        return router.read(container, reads -> reads.page(after, limit));
     }
 
     private void apply(ContainerCommand command) throws ObjectStoreException {
-        Outcome.Applied _ = group.propose(command).applied();
+        Outcome.Applied _ = router.propose(command).applied();
     }
 
     private record Waiting(ContainerRef container, Backlog backlog) {}

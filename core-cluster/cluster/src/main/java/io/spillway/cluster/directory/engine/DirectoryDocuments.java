@@ -18,16 +18,16 @@ import io.spillway.cluster.directory.container.ContainerSettings;
 final class DirectoryDocuments implements ContainerDocuments {
     private static final Pattern KIND = Pattern.compile("[a-z0-9-]{1,64}");
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryDocuments(DirectoryRouter group) {
-        this.group = group;
+    DirectoryDocuments(DirectoryRouter router) {
+        this.router = router;
     }
 
     @Override
     public Map<String, String> documents(ContainerRef container) throws ObjectStoreException {
-        group.awaitCurrent(container);
-        return group.read(container, ContainerReads::documents);
+        router.awaitCurrent(container);
+        return router.read(container, ContainerReads::documents);
     }
 
     @Override
@@ -39,7 +39,7 @@ final class DirectoryDocuments implements ContainerDocuments {
         if (document.map(text -> text.getBytes(StandardCharsets.UTF_8).length).orElse(0) > MAX_DOCUMENT_BYTES) {
             throw new ObjectStoreException.TooLarge("the " + kind + " document", MAX_DOCUMENT_BYTES);
         }
-        Outcome outcome = group.propose(new ContainerCommand.SetDocument(container, kind, document));
+        Outcome outcome = router.propose(new ContainerCommand.SetDocument(container, kind, document));
         if (outcome instanceof Outcome.Refused(Refusal.TooLarge large)) {
             throw new ObjectStoreException.TooLarge("the sum of the bucket's settings documents", large.limit());
         }
@@ -48,6 +48,6 @@ final class DirectoryDocuments implements ContainerDocuments {
 
     @Override
     public Map<String, String> applied(ContainerRef container) throws ObjectStoreException {
-        return group.setting(container, ContainerSettings::documents);
+        return router.setting(container, ContainerSettings::documents);
     }
 }

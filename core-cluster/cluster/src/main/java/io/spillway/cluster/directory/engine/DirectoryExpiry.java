@@ -23,10 +23,10 @@ final class DirectoryExpiry implements Expiry {
     /** Versions in one command: with the longest keys they still fit an entry of the log. */
     private static final int AT_ONCE = 100;
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryExpiry(DirectoryRouter group) {
-        this.group = group;
+    DirectoryExpiry(DirectoryRouter router) {
+        this.router = router;
     }
 
     @Override
@@ -34,8 +34,8 @@ final class DirectoryExpiry implements Expiry {
         Result result = Result.NONE;
         for (int from = 0; from < versions.size(); from += AT_ONCE) {
             List<Expiring> some = versions.subList(from, Math.min(versions.size(), from + AT_ONCE)).stream()
-                    .map(due -> new Expiring(due, new VersionId(group.newOperation().value()))).toList();
-            var outcome = (Outcome.Expired) group.propose(new ExpireVersions(container, rule, KEPT, some)).applied();
+                    .map(due -> new Expiring(due, new VersionId(router.newOperation().value()))).toList();
+            var outcome = (Outcome.Expired) router.propose(new ExpireVersions(container, rule, KEPT, some)).applied();
             result = result.plus(new Result(outcome.expired(), outcome.waiting()));
         }
         return result;
@@ -44,7 +44,7 @@ final class DirectoryExpiry implements Expiry {
     @Override
     public List<Expired> expired(ContainerRef container, String prefix, Optional<Position> after, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.expired(prefix, after, limit));
+        return router.read(container, reads -> reads.expired(prefix, after, limit));
     }
 
     @Override
@@ -53,7 +53,7 @@ final class DirectoryExpiry implements Expiry {
         List<VersionId> back = new ArrayList<>();
         for (int from = 0; from < versions.size(); from += AT_ONCE) {
             List<VersionId> some = versions.subList(from, Math.min(versions.size(), from + AT_ONCE));
-            back.addAll(((Outcome.BroughtBack) group.propose(new BringBack(container, some, stays)).applied())
+            back.addAll(((Outcome.BroughtBack) router.propose(new BringBack(container, some, stays)).applied())
                     .versions());
         }
         return back;
@@ -61,27 +61,27 @@ final class DirectoryExpiry implements Expiry {
 
     @Override
     public Aside aside(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::aside);
+        return router.read(container, ContainerReads::aside);
     }
 
     @Override
     public void drop(ContainerRef container, List<VersionId> versions) throws ObjectStoreException {
         for (int from = 0; from < versions.size(); from += AT_ONCE) {
             List<VersionId> some = versions.subList(from, Math.min(versions.size(), from + AT_ONCE));
-            Outcome.Applied _ = group.propose(new DropExpired(container, some, group.settings().graces())).applied();
+            Outcome.Applied _ = router.propose(new DropExpired(container, some, router.settings().graces())).applied();
         }
     }
 
     @Override
     public List<Held> held(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, reads -> reads.held());
+        return router.read(container, reads -> reads.held());
     }
 
     @Override
     public List<Held> allow(ContainerRef container, Duration time) throws ObjectStoreException {
         List<Held> held = held(container);
         if (!held.isEmpty()) {
-            Outcome.Applied _ = group.propose(new AllowExpiry(container, time)).applied();
+            Outcome.Applied _ = router.propose(new AllowExpiry(container, time)).applied();
         }
         return held;
     }

@@ -24,29 +24,29 @@ final class DirectoryGarbage implements Garbage {
     /** Notes in one command, so that it fits an entry whatever was asked for. */
     private static final int SETTLED_AT_ONCE = 1000;
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryGarbage(DirectoryRouter group) {
-        this.group = group;
+    DirectoryGarbage(DirectoryRouter router) {
+        this.router = router;
     }
 
     @Override
     public List<ContainerRef> containersWithGarbage(Instant now, Optional<ContainerRef> after, int limit) {
-        return group.index().withGarbageDue(group.time().orLater(now), after, limit);
+        return router.index().withGarbageDue(router.time().orLater(now), after, limit);
     }
 
     @Override
     public List<GarbageNote> due(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.garbage(group.time().orLater(now),
-                group.time().passedOrLater(now), after, limit));
+        return router.read(container, reads -> reads.garbage(router.time().orLater(now),
+                router.time().passedOrLater(now), after, limit));
     }
 
     @Override
     public List<GarbageNote> remoteDue(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.remoteGarbage(group.time().orLater(now),
-                group.time().passedOrLater(now), after, limit));
+        return router.read(container, reads -> reads.remoteGarbage(router.time().orLater(now),
+                router.time().passedOrLater(now), after, limit));
     }
 
     @Override
@@ -56,7 +56,7 @@ final class DirectoryGarbage implements Garbage {
         List<Long> all = List.copyOf(notes);
         for (int from = 0; from < all.size(); from += SETTLED_AT_ONCE) {
             List<Long> some = all.subList(from, Math.min(all.size(), from + SETTLED_AT_ONCE));
-            last.addAll(((Outcome.LastShares) group.propose(new GiveUpShares(container, some, deadUntil)).applied())
+            last.addAll(((Outcome.LastShares) router.propose(new GiveUpShares(container, some, deadUntil)).applied())
                     .notes());
         }
         return last;
@@ -64,12 +64,12 @@ final class DirectoryGarbage implements Garbage {
 
     @Override
     public Optional<Worn> worn(ContainerRef container, RemoteObject pack) throws ObjectStoreException {
-        return group.read(container, reads -> reads.worn(pack));
+        return router.read(container, reads -> reads.worn(pack));
     }
 
     @Override
     public void removeExpired(ContainerRef container, long note) throws ObjectStoreException {
-        Outcome.Applied _ = group.propose(new RemoveExpired(container, note, group.settings().graces())).applied();
+        Outcome.Applied _ = router.propose(new RemoveExpired(container, note, router.settings().graces())).applied();
     }
 
     @Override
@@ -77,12 +77,12 @@ final class DirectoryGarbage implements Garbage {
         List<Long> all = new ArrayList<>(notes);
         for (int from = 0; from < all.size(); from += SETTLED_AT_ONCE) {
             List<Long> some = all.subList(from, Math.min(all.size(), from + SETTLED_AT_ONCE));
-            Outcome.Applied _ = group.propose(new SettleGarbage(container, some)).applied();
+            Outcome.Applied _ = router.propose(new SettleGarbage(container, some)).applied();
         }
     }
 
     @Override
     public void defer(ContainerRef container, GarbageNote note) throws ObjectStoreException {
-        Outcome.Applied _ = group.propose(new DeferGarbage(container, note)).applied();
+        Outcome.Applied _ = router.propose(new DeferGarbage(container, note)).applied();
     }
 }

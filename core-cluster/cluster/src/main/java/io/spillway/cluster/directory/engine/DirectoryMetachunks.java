@@ -10,15 +10,15 @@ import io.spillway.cluster.api.transition.Metachunks;
 
 /** How versions are cut, for those who move their bytes. */
 final class DirectoryMetachunks implements Metachunks {
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryMetachunks(DirectoryRouter group) {
-        this.group = group;
+    DirectoryMetachunks(DirectoryRouter router) {
+        this.router = router;
     }
 
     @Override
     public Optional<List<Metachunk>> of(ContainerRef container, Generation generation) throws ObjectStoreException {
-        return group.read(container, reads -> reads.metachunks(generation))
+        return router.read(container, reads -> reads.metachunks(generation))
                 .map(metachunks -> metachunks.stream()
                         .map(stored -> new Metachunk(stored.length(), stored.blocks().digest(), stored.location()))
                         .toList());

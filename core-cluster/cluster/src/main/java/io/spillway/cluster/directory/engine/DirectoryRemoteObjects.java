@@ -23,65 +23,65 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     /** In one command, so that it fits an entry of the log. */
     private static final int NOTED_AT_ONCE = 500;
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryRemoteObjects(DirectoryRouter group) {
-        this.group = group;
+    DirectoryRemoteObjects(DirectoryRouter router) {
+        this.router = router;
     }
 
     @Override
     public List<Held> page(ContainerRef container, long after, int limit) throws ObjectStoreException {
-        return group.read(container, reads -> reads.remoteObjects(after, limit));
+        return router.read(container, reads -> reads.remoteObjects(after, limit));
     }
 
     @Override
     public List<Held> doubtful(ContainerRef container, long after, int limit) throws ObjectStoreException {
-        return group.read(container, reads -> reads.doubtful(after, limit));
+        return router.read(container, reads -> reads.doubtful(after, limit));
     }
 
     @Override
     public Optional<Held> find(ContainerRef container, long id) throws ObjectStoreException {
-        return group.read(container, reads -> reads.remoteObject(id));
+        return router.read(container, reads -> reads.remoteObject(id));
     }
 
     @Override
     public Optional<Held> holding(ContainerRef container, VersionId version) throws ObjectStoreException {
-        return group.read(container, reads -> reads.remoteObject(version));
+        return router.read(container, reads -> reads.remoteObject(version));
     }
 
     @Override
     public void note(ContainerRef container, List<Note> notes) throws ObjectStoreException {
         for (int from = 0; from < notes.size(); from += NOTED_AT_ONCE) {
             var some = notes.subList(from, Math.min(notes.size(), from + NOTED_AT_ONCE));
-            Outcome.Applied _ = group.propose(new NoteProofs(container, some)).applied();
+            Outcome.Applied _ = router.propose(new NoteProofs(container, some)).applied();
         }
     }
 
     @Override
     public Unreadable unreadable(ContainerRef container, Optional<ObjectKey> after) throws ObjectStoreException {
-        return group.read(container, reads -> reads.unreadable(after));
+        return router.read(container, reads -> reads.unreadable(after));
     }
 
     @Override
     public OptionalLong lastChangeIfLocking(ContainerRef container) throws ObjectStoreException {
-        return group.setting(container, ContainerSettings::locking).isPresent()
-                ? OptionalLong.of(group.read(container, ContainerReads::lastChange))
+        return router.setting(container, ContainerSettings::locking).isPresent()
+                ? OptionalLong.of(router.read(container, ContainerReads::lastChange))
                 : OptionalLong.empty();
     }
 
     @Override
     public RetainedWalk retained(ContainerRef container) {
-        LockedWalk walk = new LockedWalk(group.time().now(), group.time().passed());
+        LockedWalk walk = new LockedWalk(router.time().now(), router.time().passed());
         return () -> walk.isOver()
                 ? Optional.empty()
-                : Optional.of(group.read(container, reads -> reads.retained(walk)).stream()
+                : Optional.of(router.read(container, reads -> reads.retained(walk)).stream()
                         .collect(Collectors.toMap(ContainerReads.Retained::object, ContainerReads.Retained::until)));
     }
 
     @Override
     public Optional<Instant> retainedUntil(ContainerRef container, List<Generation> versions)
             throws ObjectStoreException {
-        LockedWalk walk = new LockedWalk(group.time().now(), group.time().passed());
-        return group.read(container, reads -> reads.retainedUntil(walk, versions));
+        LockedWalk walk = new LockedWalk(router.time().now(), router.time().passed());
+        return router.read(container, reads -> reads.retainedUntil(walk, versions));
     }
 }

@@ -61,15 +61,15 @@ public final class DirectoryStream {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Lock ONE_REHEARSAL = new ReentrantLock();
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryStream(DirectoryRouter group) {
-        this.group = group;
+    DirectoryStream(DirectoryRouter router) {
+        this.router = router;
     }
 
     /** Tells whether anything was changed since, in whatever container or account. */
     public long lastChange() {
-        return group.only().map(only -> only.applier().applied().index()).orElse(0L);
+        return router.only().map(only -> only.applier().applied().index()).orElse(0L);
     }
 
     /**
@@ -79,7 +79,7 @@ public final class DirectoryStream {
      */
     public boolean awaitChange(long last, Duration patience) {
         try {
-            Optional<DirectoryGroup> only = group.only();
+            Optional<DirectoryGroup> only = router.only();
             if (only.isPresent()) {
                 only.get().applier().awaitBehind(last, patience);
             } else {
@@ -94,15 +94,15 @@ public final class DirectoryStream {
 
     /** The next section for a follower; empty if it has everything, or may not follow. One that was dropped begins anew. */
     public Optional<Section> next(ContainerRef container, Ask ask) throws ObjectStoreException {
-        boolean dropped = group.read(container, reads -> reads.isDropped(ask.follower()));
+        boolean dropped = router.read(container, reads -> reads.isDropped(ask.follower()));
         if (dropped) {
             follow(container, ask.follower());
         }
-        return group.read(container, reads -> reads.section(ask));
+        return router.read(container, reads -> reads.section(ask));
     }
 
     private Outcome propose(ContainerCommand command) {
-        return group.proposeHere(group.root().term(), command);
+        return router.proposeHere(router.root().term(), command);
     }
 
     /** Keeps changes for a follower from now on. It may be sent them. */
@@ -123,63 +123,63 @@ public final class DirectoryStream {
      */
     public void acknowledge(ContainerRef container, String follower, long position, boolean points, boolean all)
             throws ObjectStoreException {
-        Outcome.Applied _ = propose(new CarryOut(container, follower, position, points, all, group.settings().graces()))
+        Outcome.Applied _ = propose(new CarryOut(container, follower, position, points, all, router.settings().graces()))
                 .applied();
     }
 
     /** Whether remote objects stay as long as this follower may point to them. */
     public boolean isPointing(ContainerRef container, String follower) throws ObjectStoreException {
-        return group.read(container, reads -> reads.isPointing(follower));
+        return router.read(container, reads -> reads.isPointing(follower));
     }
 
     /** So many bytes of items fit an entry of this site's log, also with one item more. */
     public int sectionBytes() {
-        return group.settings().log().maxEntryBytes() * 5 / 8;
+        return router.settings().log().maxEntryBytes() * 5 / 8;
     }
 
     public Standing standing(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::streamed);
+        return router.read(container, ContainerReads::streamed);
     }
 
     /** Slots that wait for their bytes, by key. */
     public List<LateSlot> late(ContainerRef container, Optional<LateSlot> after, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.late(after, limit));
+        return router.read(container, reads -> reads.late(after, limit));
     }
 
     /** What so many slots hold behind a mark, to be compared with {@link #check(ContainerRef, Stretch)} at another site. */
     public Check check(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException {
-        return group.read(container, reads -> reads.check(after, limit));
+        return router.read(container, reads -> reads.check(after, limit));
     }
 
     public Check check(ContainerRef container, Stretch stretch) throws ObjectStoreException {
-        return group.read(container, reads -> reads.check(stretch));
+        return router.read(container, reads -> reads.check(stretch));
     }
 
     /** Takes a section over if it fits, and answers where the container stands then. */
     public Standing take(ContainerRef container, Section section, List<Arrived> arrived) throws ObjectStoreException {
-        return stands(new TakeSection(container, section, arrived, group.settings().graces()));
+        return stands(new TakeSection(container, section, arrived, router.settings().graces()));
     }
 
     /** The object that a slot holds, for a site that lacks it; empty if this one lacks it too. */
     public Optional<Section.Item.Version> lend(ContainerRef container, ObjectKey key, VersionId slot)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.lend(key, slot));
+        return router.read(container, reads -> reads.lend(key, slot));
     }
 
     /** Gives a slot what it waits for, in a container that clients write to here. */
     public Standing takeLate(ContainerRef container, Section.Item.Version version, List<Arrived> arrived)
             throws ObjectStoreException {
-        return stands(new TakeLate(container, version, arrived, group.settings().graces()));
+        return stands(new TakeLate(container, version, arrived, router.settings().graces()));
     }
 
     /** Whether clients write to the container at this site. */
     public boolean isWriting(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::isWriting);
+        return router.read(container, ContainerReads::isWriting);
     }
 
     public boolean isFollowed(ContainerRef container, String follower) throws ObjectStoreException {
-        return group.read(container, reads -> reads.isFollower(follower));
+        return router.read(container, reads -> reads.isFollower(follower));
     }
 
     /**
@@ -187,7 +187,7 @@ public final class DirectoryStream {
      * follows the other.
      */
     public boolean keepsCopy(ContainerRef container, String follower) throws ObjectStoreException {
-        return group.read(container, reads -> reads.keepsCopy(follower));
+        return router.read(container, reads -> reads.keepsCopy(follower));
     }
 
     public void keepCopy(ContainerRef container, String follower) throws ObjectStoreException {
@@ -200,13 +200,13 @@ public final class DirectoryStream {
 
     /** Leaves writing to another site. Whatever was acknowledged before is in the change log. */
     public Standing stopWriting(ContainerRef container) throws ObjectStoreException {
-        return stands(new StopWriting(container, group.settings().graces()));
+        return stands(new StopWriting(container, router.settings().graces()));
     }
 
     /** Has clients write here, and keeps changes for a follower from the first one on. */
     public Standing startWriting(ContainerRef container, long epoch, Optional<String> follower)
             throws ObjectStoreException {
-        return stands(new StartWriting(container, epoch, group.settings().site(), follower));
+        return stands(new StartWriting(container, epoch, router.settings().site(), follower));
     }
 
     /** Sets aside what was written here behind a position, since another site has taken the writes over from there. */
@@ -217,21 +217,21 @@ public final class DirectoryStream {
     /** What was written here alone when another site was chosen; it stays until a person decides. */
     public List<Expired> leftBehind(ContainerRef container, String prefix, Optional<Position> after, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.leftBehind(prefix, after, limit));
+        return router.read(container, reads -> reads.leftBehind(prefix, after, limit));
     }
 
     /** The metadata changes that were rolled back here, in the order of their ids. */
     public List<DivergentChange> divergentChanges(ContainerRef container, long after, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.divergentChanges(after, limit));
+        return router.read(container, reads -> reads.divergentChanges(after, limit));
     }
 
     public DivergentChange.Count countDivergentChanges(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::countDivergentChanges);
+        return router.read(container, ContainerReads::countDivergentChanges);
     }
 
     public Outcome applyDivergent(ContainerRef container, DivergentChange change, DivergentChange.Scope scope) {
-        return propose(new ContainerCommand.ApplyDivergent(container, change, scope, group.settings().graces()));
+        return propose(new ContainerCommand.ApplyDivergent(container, change, scope, router.settings().graces()));
     }
 
     public void settleDivergent(ContainerRef container, List<Long> ids, DivergentChange.Scope scope)
@@ -240,7 +240,7 @@ public final class DirectoryStream {
     }
 
     public long countLeftBehind(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::countLeftBehind);
+        return router.read(container, ContainerReads::countLeftBehind);
     }
 
     /**
@@ -252,14 +252,14 @@ public final class DirectoryStream {
     public boolean dropLeftBehind(ContainerRef container, List<VersionId> versions, boolean taken)
             throws ObjectStoreException {
         var outcome = (Outcome.Expired) propose(
-                new DropLeftBehind(container, versions, taken, group.settings().graces())).applied();
+                new DropLeftBehind(container, versions, taken, router.settings().graces())).applied();
         return outcome.waiting() == 0;
     }
 
     /** Some current versions, drawn by chance. */
     public List<ObjectVersion> sample(ContainerRef container, int count, RandomGenerator random)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.sample(count, random.nextLong()));
+        return router.read(container, reads -> reads.sample(count, random.nextLong()));
     }
 
     /**
@@ -269,13 +269,13 @@ public final class DirectoryStream {
      * @throws ObjectStoreException.Damaged if it could not
      */
     public void rehearse(ContainerRef container) throws ObjectStoreException, IOException {
-        String id = group.newOperation().value();
-        Path copy = group.settings().folder().resolve(REHEARSAL + id + ".db");
+        String id = router.newOperation().value();
+        Path copy = router.settings().folder().resolve(REHEARSAL + id + ".db");
         ONE_REHEARSAL.lock();
         try {
             removeRehearsals();
-            long _ = new DirectoryBackups(group).copyTo(container, copy);
-            TakeOverRehearsal.run(copy, group.settings().site(), new VersionId(id), group.settings().graces());
+            long _ = new DirectoryBackups(router).copyTo(container, copy);
+            TakeOverRehearsal.run(copy, router.settings().site(), new VersionId(id), router.settings().graces());
         } catch (DamagedFileException | VolumeFailedException e) {
             throw new ObjectStoreException.Damaged(String.valueOf(e.getMessage()), e);
         } finally {
@@ -290,7 +290,7 @@ public final class DirectoryStream {
     /** A node that was killed may have left some. */
     private void removeRehearsals() throws IOException {
         List<Path> left;
-        try (Stream<Path> files = Files.list(group.settings().folder())) {
+        try (Stream<Path> files = Files.list(router.settings().folder())) {
             left = files.filter(file -> String.valueOf(file.getFileName()).startsWith(REHEARSAL)).toList();
         }
         for (Path file : left) {
@@ -320,7 +320,7 @@ public final class DirectoryStream {
     public record Arrival(WriteId write, boolean begun, int staged) {}
 
     public Arrival arrival(ContainerRef container, VersionId version) throws ObjectStoreException {
-        return group.read(container, reads -> {
+        return router.read(container, reads -> {
             WriteId write = WriteId.of(version);
             WriteState state = reads.write(write);
             while (state == WriteState.COMMITTED || state == WriteState.ABANDONED

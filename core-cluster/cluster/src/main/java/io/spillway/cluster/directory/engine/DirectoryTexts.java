@@ -10,29 +10,29 @@ import io.spillway.cluster.directory.Outcome;
 
 /** Texts in the settings of the namespace. */
 final class DirectoryTexts implements KeptTexts {
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryTexts(DirectoryRouter group) {
-        this.group = group;
+    DirectoryTexts(DirectoryRouter router) {
+        this.router = router;
     }
 
     @Override
     public Optional<String> find(String name) {
-        return group.namespace().setting(name);
+        return router.namespace().setting(name);
     }
 
     @Override
     public Map<String, String> all(String prefix) {
-        return group.namespace().settings(prefix);
+        return router.namespace().settings(prefix);
     }
 
     @Override
     public void keep(String name, String text) throws ObjectStoreException {
-        Outcome.Applied _ = group.propose(new KeepSetting(name, Optional.of(text))).applied();
+        Outcome.Applied _ = router.propose(new KeepSetting(name, Optional.of(text))).applied();
     }
 
     @Override
     public void forget(String name) throws ObjectStoreException {
-        Outcome.Applied _ = group.propose(new KeepSetting(name, Optional.empty())).applied();
+        Outcome.Applied _ = router.propose(new KeepSetting(name, Optional.empty())).applied();
     }
 }

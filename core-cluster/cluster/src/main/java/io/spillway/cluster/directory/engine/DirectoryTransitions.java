@@ -52,10 +52,10 @@ final class DirectoryTransitions implements Transitions {
     /** Of one plan without its key. */
     private static final int PLAN_BYTES = 160;
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    DirectoryTransitions(DirectoryRouter group) {
-        this.group = group;
+    DirectoryTransitions(DirectoryRouter router) {
+        this.router = router;
     }
 
     @Override
@@ -90,7 +90,7 @@ final class DirectoryTransitions implements Transitions {
 
     /** A container that has gone, or is going, holds nothing to move. */
     private Taken taken(ContainerCommand command) throws ObjectStoreException {
-        Outcome outcome = group.propose(command);
+        Outcome outcome = router.propose(command);
         return switch (outcome) {
             case Taken taken -> taken;
             case Outcome.Refused(Refusal.NoSuchContainer _) -> new Taken(List.of(), Instant.EPOCH);
@@ -101,7 +101,7 @@ final class DirectoryTransitions implements Transitions {
     @Override
     public long expect(ContainerRef container, String target, String fingerprint, Attempt attempt, Instant due)
             throws ObjectStoreException {
-        Outcome outcome = group.propose(new ExpectPack(container, target, fingerprint, attempt, due));
+        Outcome outcome = router.propose(new ExpectPack(container, target, fingerprint, attempt, due));
         return ((Outcome.Drawn) outcome.applied()).number();
     }
 
@@ -119,9 +119,9 @@ final class DirectoryTransitions implements Transitions {
             Generation version = pack.versions().get(i);
             versions.add(new InPack(version.key(), version.version(), pack.places().get(i)));
         }
-        Outcome outcome = group
+        Outcome outcome = router
                 .propose(new Repack(pack.container(), pack.expected(), pack.former().key(), pack.storageClass(),
-                        pack.remote(), pack.evidence(), pack.deadUntil(), versions, group.settings().graces()));
+                        pack.remote(), pack.evidence(), pack.deadUntil(), versions, router.settings().graces()));
         return ((Outcome.Moved) outcome.applied()).versions();
     }
 
@@ -145,9 +145,9 @@ final class DirectoryTransitions implements Transitions {
 
     private boolean moveCopy(MovedCopy copy, List<InPlace> some, Optional<RemoteObject> left)
             throws ObjectStoreException {
-        Outcome outcome = group.propose(new MoveCopy(copy.container(), copy.pack(), copy.expected(),
+        Outcome outcome = router.propose(new MoveCopy(copy.container(), copy.pack(), copy.expected(),
                 copy.copy().remoteKey(), copy.former(), copy.remote(), copy.storageClass(), copy.evidence(), some, left,
-                group.settings().graces()));
+                router.settings().graces()));
         return ((Outcome.Moved) outcome.applied()).versions() > 0;
     }
 
@@ -155,13 +155,13 @@ final class DirectoryTransitions implements Transitions {
     public Set<IntentId> release(List<Intent> committed, Evidence again) throws ObjectStoreException {
         String remoteKey = ((TransitionState.Committed) committed.getFirst().state()).remote().key();
         return Set.copyOf(taken(new ReleaseIntents(committed.getFirst().container(),
-                committed.stream().map(Intent::id).toList(), remoteKey, again, group.settings().graces())).intents());
+                committed.stream().map(Intent::id).toList(), remoteKey, again, router.settings().graces())).intents());
     }
 
     @Override
     public Advance advance(Intent intent, TransitionState next) throws ObjectStoreException {
-        Outcome outcome = group.propose(
-                new AdvanceIntent(intent.container(), intent, next, group.settings().graces()));
+        Outcome outcome = router.propose(
+                new AdvanceIntent(intent.container(), intent, next, router.settings().graces()));
         return switch (outcome) {
             case Outcome.Advanced(Advance advance) -> advance;
             case Outcome.Refused(Refusal.NoSuchContainer _) -> new Advance.Superseded("the bucket is gone");
@@ -173,7 +173,7 @@ final class DirectoryTransitions implements Transitions {
     public void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
         for (int from = 0; from < versions.size(); from += STAYS) {
             var some = versions.subList(from, Math.min(from + STAYS, versions.size()));
-            Outcome outcome = group.propose(new Stay(container, some, until));
+            Outcome outcome = router.propose(new Stay(container, some, until));
             if (!(outcome instanceof Outcome.Done || outcome instanceof Outcome.Refused(Refusal.NoSuchContainer _))) {
                 throw unexpected(outcome);
             }
@@ -185,7 +185,7 @@ final class DirectoryTransitions implements Transitions {
             throws ObjectStoreException {
         long stored = 0;
         for (int from = 0; from < judged.size(); from += STAYS) {
-            Outcome outcome = group.propose(new ChangeStoragePolicy(container, storagePolicy,
+            Outcome outcome = router.propose(new ChangeStoragePolicy(container, storagePolicy,
                     judged.subList(from, Math.min(from + STAYS, judged.size())).stream()
                             .map(version -> new Judged(version.generation().key(), version.generation().version(),
                                     version.touched()))
@@ -205,32 +205,32 @@ final class DirectoryTransitions implements Transitions {
 
     @Override
     public Optional<Intent> find(ContainerRef container, IntentId id) throws ObjectStoreException {
-        return group.read(container, reads -> reads.intent(id));
+        return router.read(container, reads -> reads.intent(id));
     }
 
     @Override
     public Optional<Intent> latest(ContainerRef container, Generation generation) throws ObjectStoreException {
-        return group.read(container, reads -> reads.latestIntent(generation.version()));
+        return router.read(container, reads -> reads.latestIntent(generation.version()));
     }
 
     @Override
     public List<ContainerRef> containersWithOpenIntents(Optional<ContainerRef> after, int limit) {
-        return group.index().withOpenIntents(after, limit);
+        return router.index().withOpenIntents(after, limit);
     }
 
     @Override
     public List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
-        return group.read(container, reads -> reads.cohorts(after, limit));
+        return router.read(container, reads -> reads.cohorts(after, limit));
     }
 
     @Override
     public List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
-        return group.read(container, reads -> reads.intents(after, limit));
+        return router.read(container, reads -> reads.intents(after, limit));
     }
 
     @Override
     public List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.openIntents(after, limit));
+        return router.read(container, reads -> reads.openIntents(after, limit));
     }
 }

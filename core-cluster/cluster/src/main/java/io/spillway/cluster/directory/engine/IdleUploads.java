@@ -32,25 +32,25 @@ final class IdleUploads {
     private static final int CONTAINERS = 100;
     private static final int UPLOADS = 1000;
 
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
     private final Duration idle;
     private final Instant now;
     private final Instant before;
     private final List<LifecyclePause> pauses;
 
-    IdleUploads(DirectoryRouter group, Duration idle) {
-        this.group = group;
+    IdleUploads(DirectoryRouter router, Duration idle) {
+        this.router = router;
         this.idle = idle;
         // Uploads and parts bear the directory's time, which stays ahead for long if the clock was ahead for a moment. And
         // while the clock is ahead, it must not make them old.
-        now = Instant.ofEpochMilli(Math.min(group.time().passed(), group.clock().millis()));
+        now = Instant.ofEpochMilli(Math.min(router.time().passed(), router.clock().millis()));
         before = now.minus(idle);
-        pauses = group.namespace().lifecyclePauses();
+        pauses = router.namespace().lifecyclePauses();
     }
 
     int abort() {
         int aborted = 0;
-        List<ContainerRef> page = group.index().withOpenUploads(Optional.empty(), CONTAINERS);
+        List<ContainerRef> page = router.index().withOpenUploads(Optional.empty(), CONTAINERS);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 try {
@@ -59,22 +59,22 @@ final class IdleUploads {
                     LOG.warn("idle uploads of bucket {} stay for now: {}", container, e.getMessage());
                 }
             }
-            page = group.index().withOpenUploads(Optional.of(page.getLast()), CONTAINERS);
+            page = router.index().withOpenUploads(Optional.of(page.getLast()), CONTAINERS);
         }
         return aborted;
     }
 
     private int abort(ContainerRef container) throws ObjectStoreException {
         int aborted = 0;
-        Optional<Deadlines> deadlines = group.read(container, ContainerReads::lifecycle)
+        Optional<Deadlines> deadlines = router.read(container, ContainerReads::lifecycle)
                 .map(StoredLifecycle::deadlines);
-        boolean rests = deadlines.isPresent() && group.namespace().byRef(container).filter(
+        boolean rests = deadlines.isPresent() && router.namespace().byRef(container).filter(
                 entry -> pauses.stream().anyMatch(pause -> pause.covers(entry.account(), container))).isPresent();
         Optional<String> key = Optional.of("");
         Optional<UploadId> upload = Optional.empty();
         while (key.isPresent()) {
             UploadListRequest request = new UploadListRequest("", "", key.get(), upload, UPLOADS);
-            UploadListing page = group.read(container, reads -> reads.uploads(request));
+            UploadListing page = router.read(container, reads -> reads.uploads(request));
             for (UploadListing.Upload open : page.uploads()) {
                 Optional<Deadline> deadline = deadlines
                         .flatMap(rules -> rules.abort(open.key().value(), open.begun()));
@@ -91,7 +91,7 @@ final class IdleUploads {
     }
 
     private boolean abort(ContainerRef container, UploadListing.Upload open, Optional<Deadline> deadline) {
-        boolean aborted = group.propose(new AbortUpload(container, open.id(),
+        boolean aborted = router.propose(new AbortUpload(container, open.id(),
                 deadline.isPresent() ? Optional.empty() : Optional.of(before))) instanceof Outcome.Applied;
         if (aborted) {
             LOG.info("the multipart upload {} of {} in bucket {} is aborted: {}", open.id(), open.key(), container,
@@ -105,7 +105,7 @@ final class IdleUploads {
         if (!open.begun().isBefore(before)) {
             return false;
         }
-        List<PartStat> parts = group.read(container, reads -> reads.parts(open.id(), 0, Integer.MAX_VALUE));
+        List<PartStat> parts = router.read(container, reads -> reads.parts(open.id(), 0, Integer.MAX_VALUE));
         return parts.stream().allMatch(part -> part.modified().isBefore(before));
     }
 }

@@ -18,19 +18,19 @@ final class OperationTrimmer {
 
     private OperationTrimmer() {}
 
-    static void run(DirectoryRouter group, Instant now) {
-        List<ContainerRef> page = group.activeRefs(Optional.empty(), PAGE);
-        while (!page.isEmpty()  && group.level().isAtLeast(FormatLevel.V24)) {
-            page.forEach(container -> trim(group, container, now));
-            page = group.activeRefs(Optional.of(page.getLast()), PAGE);
+    static void run(DirectoryRouter router, Instant now) {
+        List<ContainerRef> page = router.activeRefs(Optional.empty(), PAGE);
+        while (!page.isEmpty()  && router.level().isAtLeast(FormatLevel.V24)) {
+            page.forEach(container -> trim(router, container, now));
+            page = router.activeRefs(Optional.of(page.getLast()), PAGE);
         }
     }
 
-    private static void trim(DirectoryRouter group, ContainerRef container, Instant now) {
+    private static void trim(DirectoryRouter router, ContainerRef container, Instant now) {
         try {
             while (!Thread.currentThread().isInterrupted()
-                    && group.read(container, reads -> reads.needsOperationsTrimmed(now))) {
-                Outcome.Applied _ = group.propose(new ContainerCommand.TrimOperations(container)).applied();
+                    && router.read(container, reads -> reads.needsOperationsTrimmed(now))) {
+                Outcome.Applied _ = router.propose(new ContainerCommand.TrimOperations(container)).applied();
             }
         } catch (ObjectStoreException e) {
             LOG.warn("Bucket {} keeps its expired operation records until the next run: {}", container, e.getMessage());

@@ -14,15 +14,15 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.container.ContainerReads;
 /** Finds chunks by their volume (OpenIO's rdir), in time that does not depend on what other volumes hold. */
 public final class ReverseDirectory {
-    private final DirectoryRouter group;
+    private final DirectoryRouter router;
 
-    ReverseDirectory(DirectoryRouter group) {
-        this.group = group;
+    ReverseDirectory(DirectoryRouter router) {
+        this.router = router;
     }
 
     /** Empty if the container has no complete index: below format level 24, and for a while after an upgrade or a restore. */
     public Optional<List<Holding>> holdings(ContainerRef container) throws ObjectStoreException {
-        return group.read(container, ContainerReads::holdings);
+        return router.read(container, ContainerReads::holdings);
     }
 
     /** The next metachunks of these holdings, in the order of {@link DirectoryEngine#copies}. Only an empty page is the last. */
@@ -30,13 +30,13 @@ public final class ReverseDirectory {
             throws ObjectStoreException {
         return holdings.isEmpty()
                 ? List.of()
-                : group.read(container, reads -> reads.held(holdings, owner, index, limit));
+                : router.read(container, reads -> reads.held(holdings, owner, index, limit));
     }
 
     /** The next metachunks with a file on one of the volumes. A container without an index returns its other metachunks too. */
     public List<Copies> on(Set<VolumeId> volumes, ContainerRef container, String owner, int index, int limit)
             throws ObjectStoreException {
-        return group.read(container, reads -> reads.holdings()
+        return router.read(container, reads -> reads.holdings()
                 .map(all -> reads.held(all.stream().filter(holding -> volumes.contains(holding.volume())).toList(),
                         owner, index, limit))
                 .orElseGet(() -> reads.copies(owner, index, limit)));
@@ -44,7 +44,7 @@ public final class ReverseDirectory {
 
     /** Indexes one more page of a container. Returns false when it is complete, or cannot be indexed now. */
     public boolean fill(ContainerRef container) {
-        return group.propose(new ContainerCommand.IndexChunks(container)) instanceof Outcome.Moved moved
+        return router.propose(new ContainerCommand.IndexChunks(container)) instanceof Outcome.Moved moved
                 && moved.versions() > 0;
     }
 }

@@ -1,0 +1,221 @@
+package io.spillway.cluster.directory.engine;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.account.ContainerQuota;
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.StoredLifecycle;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.FileOperations;
+import io.spillway.cluster.api.object.MultipartUploads.PartStat;
+import io.spillway.cluster.api.object.MultipartUploads.UploadId;
+import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
+import io.spillway.cluster.api.object.MultipartUploads.UploadListing;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.Metachunks;
+import io.spillway.cluster.directory.ContainerCommand.CorrectUsage;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.ContainerRows.UploadEntry;
+import io.spillway.cluster.directory.ContainerRows.VersionPage;
+import io.spillway.cluster.directory.ContainerRows.WriteState;
+import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.ContainerSettings;
+import io.spillway.cluster.directory.container.LockedWalk;
+import io.spillway.policy.lifecycle.Deadlines;
+
+/** The part of the directory that a bucket's file answers, perhaps on another node. */
+public abstract sealed class BucketQueries extends RootQueries permits DirectoryEngine {
+    BucketQueries(DirectoryRouter router) {
+        super(router);
+    }
+
+    /** What a container holds, exactly. */
+    public Usage usage(ContainerRef container) throws ObjectStoreException {
+        return router.read(container, reads -> reads.counted().usage());
+    }
+
+    /**
+     * Metachunks of a container with chunk files, behind this one.
+     *
+     * @param owner empty for the first
+     */
+    public List<Copies> copies(ContainerRef container, String owner, int index, int limit)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.copies(owner, index, limit));
+    }
+
+    /** The key of the version that a metachunk is of; empty if it is of a part. It reads all versions. */
+    public Optional<ObjectKey> keyOf(ContainerRef container, String owner) throws ObjectStoreException {
+        return Optional.ofNullable(keysOf(container, Set.of(owner)).get(owner));
+    }
+
+    /** The same for many, by their owners. */
+    public Map<String, ObjectKey> keysOf(ContainerRef container, Set<String> owners) throws ObjectStoreException {
+        return router.scan(container, reads -> reads.keysOf(owners));
+    }
+
+    public Metachunks metachunks() {
+        return new DirectoryMetachunks(router);
+    }
+
+    /** Counts a bucket's objects one by one, corrects its figures, and answers by how much they were wrong. */
+    public Usage recount(ContainerRef container) throws ObjectStoreException {
+        Usage missing = router.scan(container, ContainerReads::miscount);
+        if (!missing.equals(Usage.NONE)) {
+            Outcome.Applied _ = router.propose(new CorrectUsage(container, missing)).applied();
+        }
+        return missing;
+    }
+
+    /** What a container holds and may hold. */
+    public ContainerQuota quota(ContainerRef container) throws ObjectStoreException {
+        return router.read(container, reads -> reads.quota());
+    }
+
+    /** An object of the account of which a version is locked now. It reads every version in buckets that lock objects. */
+    public Optional<ObjectRef> lockedObject(AccountName account) throws ObjectStoreException {
+        for (ContainerEntry container : containersOf(account)) {
+            LockedWalk walk = new LockedWalk(router.time().now(), router.time().passed());
+            boolean locks = locking(container.ref()).isPresent();
+            while (locks && !walk.isOver()) {
+                Optional<ObjectKey> locked = router.read(container.ref(), reads -> reads.locked(walk));
+                if (locked.isPresent()) {
+                    return Optional.of(ObjectRef.current(container.name(), locked.get()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public List<NotificationRule> notifications(ContainerRef container) throws ObjectStoreException {
+        return router.read(container, ContainerReads::notifications);
+    }
+
+    @Override
+    public boolean isFollowed(ContainerRef container) {
+        try {
+            return router.setting(container, ContainerSettings::isFollowed);
+        } catch (ObjectStoreException _) {
+            // The write itself will meet it.
+            return false;
+        }
+    }
+
+    @Override
+    public Tags tags(ContainerRef container) throws ObjectStoreException {
+        return router.read(container, reads -> reads.tags());
+    }
+
+    @Override
+    public Optional<ObjectVersion> current(ContainerRef container, ObjectKey key) throws ObjectStoreException {
+        return router.read(container, reads -> reads.current(key));
+    }
+
+    @Override
+    public Optional<ObjectVersion> exact(ContainerRef container, ObjectKey key, VersionId version)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.exact(key, version));
+    }
+
+    @Override
+    public Optional<ObjectVersion> kept(ContainerRef container, ObjectKey key, VersionId version)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.kept(key, version));
+    }
+
+    @Override
+    public List<Metachunk> metachunks(ContainerRef container, VersionId version, long offset, int limit)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.metachunks(version, offset, limit));
+    }
+
+    @Override
+    public List<Optional<Metachunk>> only(ContainerRef container, List<VersionId> versions)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.only(versions));
+    }
+
+    @Override
+    public FileOperations.DetailedListing listDetails(ContainerRef container, ListRequest request)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.listDetails(request));
+    }
+
+    @Override
+    public VersionPage list(ContainerRef container, ListRequest request) throws ObjectStoreException {
+        return router.read(container, reads -> reads.list(request));
+    }
+
+    @Override
+    public VersionListing versions(ContainerRef container, VersionListRequest request) throws ObjectStoreException {
+        return router.read(container, reads -> reads.list(request));
+    }
+
+    @Override
+    public Optional<DeleteMarker> marker(ContainerRef container, ObjectKey key, Optional<VersionId> version)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.marker(key, version));
+    }
+
+    @Override
+    public Optional<StoredLifecycle> lifecycle(ContainerRef container) throws ObjectStoreException {
+        return router.read(container, ContainerReads::lifecycle);
+    }
+
+    @Override
+    public Optional<Deadlines> deadlines(ContainerRef container) throws ObjectStoreException {
+        return router.setting(container, ContainerSettings::deadlines);
+    }
+
+    @Override
+    public Versioning versioning(ContainerRef container) throws ObjectStoreException {
+        return router.read(container, ContainerReads::versioning);
+    }
+
+    @Override
+    public Optional<ObjectLock.Settings> locking(ContainerRef container) throws ObjectStoreException {
+        return router.setting(container, ContainerSettings::locking);
+    }
+
+    @Override
+    public Optional<UploadEntry> upload(ContainerRef container, UploadId upload) throws ObjectStoreException {
+        return router.read(container, reads -> reads.upload(upload));
+    }
+
+    @Override
+    public List<PartStat> parts(ContainerRef container, UploadId upload, int after, int limit)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.parts(upload, after, limit));
+    }
+
+    @Override
+    public UploadListing uploads(ContainerRef container, UploadListRequest request) throws ObjectStoreException {
+        return router.read(container, reads -> reads.uploads(request));
+    }
+
+    @Override
+    public WriteState write(ContainerRef container, WriteId write) throws ObjectStoreException {
+        return router.read(container, reads -> reads.write(write));
+    }
+}
