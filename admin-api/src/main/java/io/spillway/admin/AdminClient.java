@@ -43,7 +43,8 @@ public final class AdminClient implements AutoCloseable {
     private final HttpClient http;
     private final NamespaceName namespace;
 
-    private AdminClient(URI address, Secret token, Map<String, String> headers, HttpClient http, NamespaceName namespace) {
+    private AdminClient(URI address, Secret token, Map<String, String> headers, HttpClient http,
+            NamespaceName namespace) {
         this.namespace = namespace;
         this.address = address;
         this.token = token;

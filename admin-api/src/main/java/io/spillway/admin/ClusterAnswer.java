@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param tolerance how many more nodes can fail before a metadata group lacks a quorum; null while all nodes form one group
  */
 @Serdeable
-public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repair, boolean repairPaused, @Nullable Integer tolerance) {
+public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repair, boolean repairPaused,
+        @Nullable Integer tolerance) {
     public ClusterAnswer {
         nodes = List.copyOf(nodes);
     }
@@ -35,7 +36,8 @@ public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repai
      * @param behind entries of the directory's log that it has not got yet
      */
     @Serdeable
-    public record NodeAnswer(String node, String address, boolean leads, boolean answers, long behind, int volumes, @Nullable String role) {}
+    public record NodeAnswer(String node, String address, boolean leads, boolean answers, long behind, int volumes,
+            @Nullable String role) {}
 
     /**
      * Copies of the slices of objects. Small objects are on all nodes, and not counted.

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Serdeable
 public record NamespaceAnswer(String name, String region, @Nullable String domain, String storagePolicy,
-        List<String> slots, long accounts, long buckets, long objects, long bytes, @Nullable String site, boolean primary) {
+        List<String> slots, long accounts, long buckets, long objects, long bytes, @Nullable String site,
+        boolean primary) {
     /** The role of this site, for people. */
     public String replication() {
         return site == null ? "none" : (primary ? "primary, to " : "secondary of ") + site;

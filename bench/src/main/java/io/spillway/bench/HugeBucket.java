@@ -30,7 +30,8 @@ record HugeBucket(Bed bed, long objects, Duration turn) implements Scenario {
                 new ByTurns(small.puts(""), huge.puts("")).run(TURNS, report);
                 Tier tier = Tier.of(bed.launcher(), data, folder);
                 tier.backUp(appliance, "full backup", report);
-                report.add(new Load("changes", CLIENTS, CHANGES, Duration.ofMinutes(5), huge.server).run(huge::overwrites));
+                report.add(new Load("changes", CLIENTS, CHANGES, Duration.ofMinutes(5), huge.server)
+                        .run(huge::overwrites));
                 tier.backUp(appliance, "backup after %,d changes".formatted(CHANGES), report);
                 new ByTurns(small.puts(", journaled"), huge.puts(", journaled")).run(TURNS, report);
             }
@@ -39,13 +40,16 @@ record HugeBucket(Bed bed, long objects, Duration turn) implements Scenario {
 
     private record Bucket(S3Load s3, long objects, OptionalLong server, Duration turn) {
         ByTurns.Side pages() {
-            return new ByTurns.Side(new Load("LIST 1,000 of %,d objects".formatted(objects), 1, Long.MAX_VALUE, turn, server),
+            return new ByTurns.Side(
+                    new Load("LIST 1,000 of %,d objects".formatted(objects), 1, Long.MAX_VALUE, turn, server),
                     () -> s3.pages(objects));
         }
 
         ByTurns.Side puts(String how) {
-            return new ByTurns.Side(new Load("PUT 4 KiB over a random one of %,d objects%s".formatted(objects, how), CLIENTS,
-                    Long.MAX_VALUE, turn, server), this::overwrites);
+            return new ByTurns.Side(
+                    new Load("PUT 4 KiB over a random one of %,d objects%s".formatted(objects, how), CLIENTS,
+                            Long.MAX_VALUE, turn, server),
+                    this::overwrites);
         }
 
         Load.Client overwrites() {

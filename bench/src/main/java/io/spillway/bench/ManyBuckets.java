@@ -41,15 +41,18 @@ record ManyBuckets(Bed bed, int buckets, Duration turn) implements Scenario {
                         .run(() -> s3.puts(BODY, number -> number % BUSY + "/busy")));
                 report.add(new Load("PUT into each other bucket in turn", 1, buckets - BUSY, turn, server)
                         .run(() -> s3.puts(BODY, number -> BUSY + number + "/walk")));
-                report.add(new Figure("of %d busy buckets, still open after that".formatted(BUSY), "buckets", openBusy(appliance)));
+                report.add(new Figure("of %d busy buckets, still open after that".formatted(BUSY), "buckets",
+                        openBusy(appliance)));
             }
         });
     }
 
     /** A file has a WAL for as long as it is open. */
     private static long openBusy(Appliance appliance) throws IOException {
-        try (NamespaceFile names = NamespaceFile.open(appliance.data().resolve("directory/directory.db"), false, Clock.systemUTC())) {
-            return IntStream.range(0, BUSY).mapToObj(i -> names.byName(new ContainerName("bucket-" + i)).orElseThrow().ref())
+        try (NamespaceFile names = NamespaceFile.open(appliance.data().resolve("directory/directory.db"), false,
+                Clock.systemUTC())) {
+            return IntStream.range(0, BUSY)
+                    .mapToObj(i -> names.byName(new ContainerName("bucket-" + i)).orElseThrow().ref())
                     .map(ref -> ContainerFiles.pathOf(appliance.data().resolve("directory/containers"), ref))
                     .filter(file -> Files.exists(Database.walOf(file))).count();
         }

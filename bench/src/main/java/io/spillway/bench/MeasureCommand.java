@@ -88,7 +88,8 @@ final class MeasureCommand implements Callable<Integer> {
     @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(
-                    EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE, Part.MINIO, Part.REPAIR, Part.REVERSE,
+                    EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
+                            Part.MINIO, Part.REPAIR, Part.REVERSE,
                             Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
                             Part.EARLIER));
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")

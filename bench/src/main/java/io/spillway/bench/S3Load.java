@@ -151,7 +151,8 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
     Load.Client puts(Body body, LongFunction<String> afterBucket) {
         S3Connection connection = connect();
         return client(connection, number -> {
-            expect(200, connection.put("/" + bucket + afterBucket.apply(number), body.size(), offset -> body.piece(number, offset)));
+            expect(200, connection.put("/" + bucket + afterBucket.apply(number), body.size(),
+                    offset -> body.piece(number, offset)));
             return body.size();
         });
     }

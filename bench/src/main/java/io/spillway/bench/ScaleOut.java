@@ -47,12 +47,14 @@ record ScaleOut(Bed bed, long puts) implements Scenario {
             };
             bed.withFolder("scale", folder -> {
                 try (Nodes nodes = Nodes.start(bed.launcher(), folder, count, List.of())) {
-                    while (nodes.spillway("cluster", "groups").split("healthy", -1).length - 1 < (count == 3 ? 1 : count + 1)) {
+                    while (nodes.spillway("cluster", "groups").split("healthy", -1).length
+                            - 1 < (count == 3 ? 1 : count + 1)) {
                         Thread.sleep(SETTLE);
                     }
                     measure(nodes, figures);
                 }
-                figures.accept(new Figure("bucket files of the fullest node", "MiB", fullest(folder) / (double) (1 << 20)));
+                figures.accept(
+                        new Figure("bucket files of the fullest node", "MiB", fullest(folder) / (double) (1 << 20)));
             });
         }
     }
@@ -95,7 +97,10 @@ record ScaleOut(Bed bed, long puts) implements Scenario {
         try {
             for (long number = first; number < first + puts; number++) {
                 S3Load route = routes.get((int) (number % routes.size()));
-                route.puts(connections.computeIfAbsent(route.endpoint(), node -> new S3Connection(node, route.credentials())), 200,
+                route.puts(
+                        connections.computeIfAbsent(route.endpoint(),
+                                node -> new S3Connection(node, route.credentials())),
+                        200,
                         body, Long.MAX_VALUE).run(number);
             }
         } finally {
@@ -130,7 +135,8 @@ record ScaleOut(Bed bed, long puts) implements Scenario {
         double disk = 0;
         for (Nodes.Node node : nodes.all()) {
             cpu += ProcessUsage.of(node.appliance().pid()).cpuSeconds();
-            List<String> io = List.of(Files.readString(Path.of("/proc", Long.toString(node.appliance().pid()), "io")).split("\\s+"));
+            List<String> io = List
+                    .of(Files.readString(Path.of("/proc", Long.toString(node.appliance().pid()), "io")).split("\\s+"));
             disk += Long.parseLong(io.get(io.indexOf("write_bytes:") + 1));
         }
         List<String> tcp = Files.readAllLines(Path.of("/proc/net/netstat"));
@@ -142,7 +148,8 @@ record ScaleOut(Bed bed, long puts) implements Scenario {
         try (Stream<Path> files = Files.walk(folder)) {
             return Collections.max(files.filter(file -> String.valueOf(file.getFileName()).matches("[0-9a-f]{64}[.]db"))
                     .collect(Collectors.groupingBy(file -> folder.relativize(file).getName(0),
-                            Collectors.summingLong(file -> file.toFile().length()))).values());
+                            Collectors.summingLong(file -> file.toFile().length())))
+                    .values());
         }
     }
 }

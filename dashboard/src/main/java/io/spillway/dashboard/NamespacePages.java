@@ -46,7 +46,8 @@ public class NamespacePages {
     @Post
     HttpResponse<String> create(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> fields = new HashMap<>(Visit.given(form, "name", "region", "domain", "storagePolicy", "slots"));
+        Map<String, Object> fields = new HashMap<>(
+                Visit.given(form, "name", "region", "domain", "storagePolicy", "slots"));
         fields.computeIfPresent("slots", (_, slots) -> List.of(slots.toString().split("[, ]+")));
         PageAccess.visit(request).execute(NamespaceCalls.create(fields));
         return Visit.again();

@@ -117,7 +117,8 @@ public final class PageAccess implements Ordered {
         if (change && (proof == null || !Sessions.same(session.get().proof(), proof))) {
             return refusal("the request has no valid CSRF token; reload the page");
         }
-        Visit visit = new Visit(session.get(), namespace(request), request.getPath(), request.getRemoteAddress().getAddress(), api);
+        Visit visit = new Visit(session.get(), namespace(request), request.getPath(),
+                request.getRemoteAddress().getAddress(), api);
         request.setAttribute(VISIT, visit);
         if (visit.isTenant() && RouteAttributes.getRouteInfo(request)
                 .filter(route -> route.getAnnotationMetadata().hasAnnotation(ForTenants.class)).isEmpty()) {
@@ -175,14 +176,16 @@ public final class PageAccess implements Ordered {
     }
 
     Cookie namespaceCookie(NamespaceName namespace) {
-        return Cookie.of(cookieName() + NAMESPACE_COOKIE, namespace.value()).path("/").httpOnly(true).sameSite(SameSite.Strict);
+        return Cookie.of(cookieName() + NAMESPACE_COOKIE, namespace.value()).path("/").httpOnly(true)
+                .sameSite(SameSite.Strict);
     }
 
     /** A page sends the namespace that it shows, so that its buttons ignore a later selection in another tab. */
     private NamespaceName namespace(HttpRequest<?> request) {
         return request.getHeaders().findFirst("X-Spillway-Namespace")
                 .or(() -> request.getCookies().findCookie(cookieName() + NAMESPACE_COOKIE).map(Cookie::getValue))
-                .filter(name -> name.matches(QualifiedName.NAMESPACE)).map(NamespaceName::new).orElse(NamespaceName.DEFAULT);
+                .filter(name -> name.matches(QualifiedName.NAMESPACE)).map(NamespaceName::new)
+                .orElse(NamespaceName.DEFAULT);
     }
 
     private String cookieName() {

@@ -44,7 +44,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Whoever may write an object chooses its key, and the operator's browser shows it. */
 class HostileNamesTest {
     private static final Places PLACES = new Places(List.of("cold"));
-    static final Visit VISIT = new Visit(new Session("id", "proof", "token", "anna", "operator"), NamespaceName.DEFAULT, "/objects",
+    static final Visit VISIT = new Visit(new Session("id", "proof", "token", "anna", "operator"), NamespaceName.DEFAULT,
+            "/objects",
             InetAddress.getLoopbackAddress(), new AdministrationApi() {
                 @Override
                 public AdminClient client(String token, InetAddress browser) {

@@ -188,7 +188,9 @@ public final class WebhookDelivery implements AutoCloseable {
         try {
             while (!stop.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
-                    pause = (directory.leads() || directory.groups().isSpread()) && new Round().serveAll() ? Duration.ZERO : LOOK_EVERY;
+                    pause = (directory.leads() || directory.groups().isSpread()) && new Round().serveAll()
+                            ? Duration.ZERO
+                            : LOOK_EVERY;
                 } catch (ObjectStoreException | RuntimeException e) {
                     LOG.warn("delivery to webhook {} failed; retrying", webhook.name(), e);
                     pause = timeouts.longest;

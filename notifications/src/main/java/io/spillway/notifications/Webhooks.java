@@ -75,7 +75,8 @@ public final class Webhooks implements AutoCloseable {
     public record Standing(Webhook webhook, long delivered, long waitingSeconds, Optional<String> problem) {}
 
     /** Begins to tell all webhooks. */
-    public Webhooks(SealedWebhooks records, DirectoryEngine directory, AlarmBook alarms, String region, Peers peers, Clock clock) {
+    public Webhooks(SealedWebhooks records, DirectoryEngine directory, AlarmBook alarms, String region, Peers peers,
+            Clock clock) {
         this.records = records;
         this.directory = directory;
         this.alarms = alarms;
@@ -117,7 +118,8 @@ public final class Webhooks implements AutoCloseable {
 
     private void begin(Webhook webhook) {
         deliveries.put(webhook.name(), new WebhookDelivery(webhook,
-                directory.namespaces().region(NamespaceName.of(webhook.name()), region), directory, new Told(), Timeouts.USUAL));
+                directory.namespaces().region(NamespaceName.of(webhook.name()), region), directory, new Told(),
+                Timeouts.USUAL));
     }
 
     private synchronized void end(String name) {
@@ -139,7 +141,8 @@ public final class Webhooks implements AutoCloseable {
         for (Map<String, Progress> node : others.atOthers(WebhookCalls::progress)) {
             all.replaceAll(sum -> Optional.ofNullable(node.get(sum.webhook.name()))
                     .map(more -> new Standing(sum.webhook, sum.delivered + more.delivered,
-                            Math.max(sum.waitingSeconds, more.waitingSeconds), sum.problem.or(more::problem))).orElse(sum));
+                            Math.max(sum.waitingSeconds, more.waitingSeconds), sum.problem.or(more::problem)))
+                    .orElse(sum));
         }
         return all;
     }

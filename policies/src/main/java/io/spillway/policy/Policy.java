@@ -52,7 +52,8 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     /** The policy with a namespace's prefix on its name, its account and its targets. */
     public Policy qualified(String prefix) {
         List<Rule> moved = rules.stream().map(rule -> rule.then() instanceof Action.Tier(String target, Duration keep)
-                ? new Rule(rule.name(), rule.when(), new Action.Tier(QualifiedName.of(prefix, target), keep), rule.pressure())
+                ? new Rule(rule.name(), rule.when(), new Action.Tier(QualifiedName.of(prefix, target), keep),
+                        rule.pressure())
                 : rule).toList();
         return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers()), replicate, strict,
                 run, window, budget, minStay, brake, moved);

@@ -16,7 +16,8 @@ final class NamespaceCheck {
         return switch (request) {
             case Message.Accounts accounts -> allows(site, accounts);
             case Message.OfContainer one -> !site.isForeign(one.container());
-            case Message.ReadLeft read -> !site.isForeign(read.container()) && site.namespace().contains(read.bucket().value());
+            case Message.ReadLeft read ->
+                !site.isForeign(read.container()) && site.namespace().contains(read.bucket().value());
             // Their handlers select by the namespace's accounts.
             case Message.Functions _,Message.TargetKeys _,Message.ListLeft _,Message.ListChanges _ -> true;
             case Message.Beat _,Message.Offer _,Message.BeginDrill _ -> true;

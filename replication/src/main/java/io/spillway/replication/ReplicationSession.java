@@ -132,7 +132,8 @@ final class ReplicationSession implements AutoCloseable {
 
     private Answered call(Said said) throws IOException {
         Answered answer = MessageFormat.decode(
-                dialled.orElseThrow().call(PeerCall.path(SAY, members.namespace()), ANSWER, MessageFormat.encode(said)), Answered.class);
+                dialled.orElseThrow().call(PeerCall.path(SAY, members.namespace()), ANSWER, MessageFormat.encode(said)),
+                Answered.class);
         roles.hearNow();
         return answer;
     }
@@ -234,7 +235,8 @@ final class ReplicationSession implements AutoCloseable {
                             .encode(System.nanoTime() - awaited < 0 ? reply : Optional.empty());
                     long before = polledRequests.get();
                     Optional<Numbered<Said>> heard = MessageFormat
-                            .decodeNumbered(dialled.orElseThrow().call(PeerCall.path(LISTEN, members.namespace()), ANSWER, last), Said.class);
+                            .decodeNumbered(dialled.orElseThrow().call(PeerCall.path(LISTEN, members.namespace()),
+                                    ANSWER, last), Said.class);
                     roles.hearNow();
                     if (heard.isPresent()) {
                         polledRequests.incrementAndGet();
@@ -324,7 +326,8 @@ final class ReplicationSession implements AutoCloseable {
             Set<AccountName> shared = receiver.sharedAccounts();
             accounts.containers().forEach(container -> shared.add(container.account()));
             replicatedAccounts = account -> shared.contains(account)
-                    || (members.namespace().contains(account) && members.node().directory().containersOf(account).isEmpty());
+                    || (members.namespace().contains(account)
+                            && members.node().directory().containersOf(account).isEmpty());
             members.identities().takeOver(accounts.identities().get(), replicatedAccounts);
         }
         return adopted;

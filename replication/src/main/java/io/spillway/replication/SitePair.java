@@ -96,7 +96,8 @@ public final class SitePair implements AutoCloseable {
         this.sites = members.sites();
         this.roles = new FollowerRoleView(directory, sites);
         this.handed = new LeaderForwarder(members);
-        members.keys().belongTo(namespace -> sites.in(namespace).find().filter(site -> site.role() != Role.WRITES).map(Site::name));
+        members.keys().belongTo(
+                namespace -> sites.in(namespace).find().filter(site -> site.role() != Role.WRITES).map(Site::name));
         followLeader();
         this.watch = PeriodicTask.of("site-leader", LOOK, this::watch).start();
     }

@@ -165,7 +165,8 @@ class SitePairTest extends TwoSites {
         ContainerRef ref = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             assertThat(
-                    new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(), new PointerVerifier(RemoteChunks.NONE, threads),
+                    new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
+                            new PointerVerifier(RemoteChunks.NONE, threads),
                             LocalTargets.NONE).where(ref))
                     .isInstanceOf(Message.Failed.class);
         }

@@ -58,7 +58,8 @@ public final class ClusterCalls {
     }
 
     public static Call<GroupsAnswer.BucketMove> moveBucket(String bucket, int group) {
-        return Call.post(GroupsAnswer.BucketMove.class, "/v1/cluster/moves").with(Map.of("bucket", bucket, "group", group));
+        return Call.post(GroupsAnswer.BucketMove.class, "/v1/cluster/moves")
+                .with(Map.of("bucket", bucket, "group", group));
     }
 
     public static Call<JobAnswer[]> jobs() {

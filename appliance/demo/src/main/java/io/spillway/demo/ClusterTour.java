@@ -133,7 +133,8 @@ abstract class ClusterTour implements AutoCloseable {
     }
 
     private List<Integer> running() {
-        return IntStream.rangeClosed(1, nodes.size()).filter(number -> nodes.get(number - 1).process().process().isAlive())
+        return IntStream.rangeClosed(1, nodes.size())
+                .filter(number -> nodes.get(number - 1).process().process().isAlive())
                 .boxed().toList();
     }
 
@@ -141,7 +142,8 @@ abstract class ClusterTour implements AutoCloseable {
     void sayWhatToTry() throws DemoException, InterruptedException {
         narration.line("\neach node takes every request\n\n        dashboard and S3");
         for (int number : running()) {
-            narration.line("node %d  %s   %s".formatted(number, nodes.get(number - 1).pages(), nodes.get(number - 1).s3Address()));
+            narration.line("node %d  %s   %s".formatted(number, nodes.get(number - 1).pages(),
+                    nodes.get(number - 1).s3Address()));
         }
         narration.command(commands.spillway(words("status")));
         narration.line("\nThey stay up until Ctrl-C.");

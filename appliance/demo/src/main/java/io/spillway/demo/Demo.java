@@ -200,7 +200,9 @@ public final class Demo implements Callable<Integer> {
     }
 
     private void tourOfCluster(Children children, DemoFolder folder, SourceFiles files) throws Exception {
-        try (ClusterTour tour = nodes == 3 ? new ThreeNodes(narration, commands, folder, children) : new SixNodes(narration, commands, folder, children)) {
+        try (ClusterTour tour = nodes == 3
+                ? new ThreeNodes(narration, commands, folder, children)
+                : new SixNodes(narration, commands, folder, children)) {
             tour.give(files);
             narration.line("\nThe tour is over after %s: nothing was lost, nothing was changed.".formatted(
                     narration.soFar()));

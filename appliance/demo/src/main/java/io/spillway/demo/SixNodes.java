@@ -38,7 +38,8 @@ final class SixNodes extends ClusterTour {
             join("invite");
             join("invite");
             for (int i = 0; i < NODES; i++) {
-                acknowledged.addAll(s3.putAll(buckets.get(i), batch.subList(batch.size() * i / NODES, batch.size() * (i + 1) / NODES), narration));
+                acknowledged.addAll(s3.putAll(buckets.get(i),
+                        batch.subList(batch.size() * i / NODES, batch.size() * (i + 1) / NODES), narration));
             }
             showGroups(1);
         });
@@ -60,7 +61,8 @@ final class SixNodes extends ClusterTour {
         int count = 0;
         for (; !stopped; count++) {
             long begun = System.nanoTime();
-            acknowledged.add(door.put(buckets.get(count % NODES), batch.get(count % batch.size()).under("load-" + count + "/")));
+            acknowledged.add(
+                    door.put(buckets.get(count % NODES), batch.get(count % batch.size()).under("load-" + count + "/")));
             longestWait.accumulateAndGet(System.nanoTime() - begun, Math::max);
             Thread.sleep(BETWEEN_WRITES);
         }
@@ -95,7 +97,8 @@ final class SixNodes extends ClusterTour {
     private void showGroups(int count) throws Exception {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         GroupsAnswer answer = nodes.getFirst().administration().groups();
-        while (answer.pendingMoves() > 0 || answer.groups().stream().filter(group -> group.state().equals("healthy")).count() < count) {
+        while (answer.pendingMoves() > 0
+                || answer.groups().stream().filter(group -> group.state().equals("healthy")).count() < count) {
             if (System.nanoTime() - deadline > 0) {
                 throw new DemoException("the groups are not healthy after " + PATIENCE + ": " + answer);
             }
@@ -103,8 +106,11 @@ final class SixNodes extends ClusterTour {
             answer = nodes.getFirst().administration().groups();
         }
         TextTable table = new TextTable("GROUP", "BUCKETS", "NODES");
-        answer.groups().forEach(group -> table.add(group.group() == 0 ? "0 (root)" : group.group(), group.buckets(), group.members().stream()
-                .map(member -> Integer.toString(addresses.indexOf(member.address()) + 1)).sorted().collect(Collectors.joining(" "))));
+        answer.groups()
+                .forEach(group -> table.add(group.group() == 0 ? "0 (root)" : group.group(), group.buckets(),
+                        group.members().stream()
+                                .map(member -> Integer.toString(addresses.indexOf(member.address()) + 1)).sorted()
+                                .collect(Collectors.joining(" "))));
         narration.line(table.toString());
         if (longestWait.get() > 0) {
             narration.line("the slowest PUT took %.1f s".formatted(longestWait.getAndSet(0) / 1e9));

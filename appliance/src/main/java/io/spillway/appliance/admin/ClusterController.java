@@ -53,7 +53,9 @@ class ClusterController {
         Optional<GroupSurvey> survey = groups.isSpread() ? Optional.of(groups.survey()) : Optional.empty();
         return new ClusterAnswer(nodes.nodes().stream()
                 .map(node -> new ClusterAnswer.NodeAnswer(node.node().toString(), node.address().toString(),
-                        node.leads(), node.answers(), survey.map(all -> all.behind(map, node.node().toString())).orElse(node.behind()), node.volumes(), role(map, node.node())))
+                        node.leads(), node.answers(),
+                        survey.map(all -> all.behind(map, node.node().toString())).orElse(node.behind()),
+                        node.volumes(), role(map, node.node())))
                 .toList(),
                 repair(), Job.order(nodes.cluster().directory(), Repair.NAME).isPaused(),
                 groups.isSpread() ? Integer.valueOf(groups.tolerance(nodes.cluster().conscience()::reaches)) : null);

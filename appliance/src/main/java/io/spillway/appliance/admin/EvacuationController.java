@@ -38,7 +38,8 @@ public class EvacuationController {
     @Needs(Role.VIEWER)
     EvacuationAnswer look(@PathVariable String target, @Nullable @QueryValue String to)
             throws TierException, ObjectStoreException {
-        return answer(evacuations.look(RequestNamespace.qualify(target), Optional.ofNullable(to).map(RequestNamespace::qualify)), to);
+        return answer(evacuations.look(RequestNamespace.qualify(target),
+                Optional.ofNullable(to).map(RequestNamespace::qualify)), to);
     }
 
     /** Begins to move everything in {@code target} to the target {@code to}; pauses that, or lets it go on. */

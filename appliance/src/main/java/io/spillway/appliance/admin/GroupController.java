@@ -1,9 +1,9 @@
 package io.spillway.appliance.admin;
 
-import java.util.LongSummaryStatistics;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,9 +69,13 @@ class GroupController {
         return new GroupsAnswer(map.groups().stream().map(group -> {
             LongSummaryStatistics load = loads.getOrDefault(group.id(), new LongSummaryStatistics());
             return new MetadataGroup(group.id(), state(group, survey), load.getCount(), load.getSum(),
-                    group.replicas().stream().sorted(Comparator.comparing(Replica::address)).map(replica -> new GroupReplica(replica.node(),
-                            replica.address(), state(group, replica, survey), survey.behind(group, replica))).toList());
-        }).toList(), pending.stream().limit(LISTED_MOVES).map(move -> answer(move.bucket(), Optional.of(move))).toList(), pending.size());
+                    group.replicas().stream().sorted(Comparator.comparing(Replica::address))
+                            .map(replica -> new GroupReplica(replica.node(),
+                                    replica.address(), state(group, replica, survey), survey.behind(group, replica)))
+                            .toList());
+        }).toList(),
+                pending.stream().limit(LISTED_MOVES).map(move -> answer(move.bucket(), Optional.of(move))).toList(),
+                pending.size());
     }
 
     private static String state(Group group, GroupSurvey survey) {
@@ -81,14 +85,17 @@ class GroupController {
         if (survey.leader(group).isEmpty()) {
             return "unavailable";
         }
-        return !group.members().stream().allMatch(survey::runs) ? "degraded" : group.changing() ? "changing" : "healthy";
+        return !group.members().stream().allMatch(survey::runs)
+                ? "degraded"
+                : group.changing() ? "changing" : "healthy";
     }
 
     private static String state(Group group, Replica replica, GroupSurvey survey) {
         if (!group.members().contains(replica)) {
             return "joining";
         }
-        return survey.of(replica).map(status -> status.leads() ? "leader" : group.wanted().contains(replica) ? "follower" : "leaving")
+        return survey.of(replica)
+                .map(status -> status.leads() ? "leader" : group.wanted().contains(replica) ? "follower" : "leaving")
                 .orElse("down");
     }
 
@@ -146,11 +153,14 @@ class GroupController {
 
     private ContainerRef find(String bucket) throws ObjectStoreException {
         ContainerName name = RequestNamespace.bucket(bucket);
-        return nodes.cluster().directory().findContainer(name).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name)).ref();
+        return nodes.cluster().directory().findContainer(name)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name)).ref();
     }
 
     private BucketMove answer(ContainerRef bucket, Optional<BucketMoves.Request> move) {
-        return new BucketMove(nodes.cluster().directory().findContainer(bucket).map(entry -> entry.name().value()).orElse(bucket.value()),
+        return new BucketMove(
+                nodes.cluster().directory().findContainer(bucket).map(entry -> entry.name().value())
+                        .orElse(bucket.value()),
                 groups().groupOf(bucket), move.map(BucketMoves.Request::to).orElse(null),
                 move.flatMap(BucketMoves.Request::problem).orElse(null));
     }

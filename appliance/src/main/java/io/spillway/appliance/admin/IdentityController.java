@@ -32,7 +32,8 @@ public class IdentityController {
     @Needs(Role.VIEWER)
     List<IdentityAnswer> list() {
         return identities.list().stream()
-                .filter(identity -> RequestNamespace.contains(identity.arn().split(":", -1)[4])).map(IdentityController::answer).toList();
+                .filter(identity -> RequestNamespace.contains(identity.arn().split(":", -1)[4]))
+                .map(IdentityController::answer).toList();
     }
 
     /** Deletes all access keys of a user, or ends all sessions of a role. */

@@ -104,7 +104,8 @@ public class KeyController {
 
     private KeyEntry find(String id) {
         return keys.list().stream()
-                .filter(entry -> RequestNamespace.contains(entry.account())).filter(entry -> entry.id().equals(id)).findFirst()
+                .filter(entry -> RequestNamespace.contains(entry.account())).filter(entry -> entry.id().equals(id))
+                .findFirst()
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                         "there is no access key " + id + "; \"spillway key list\" shows all"));
     }

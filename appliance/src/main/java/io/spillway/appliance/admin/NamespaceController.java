@@ -20,10 +20,10 @@ import io.spillway.appliance.configuration.S3Configuration;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.account.AccountUsage;
+import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.directory.SealedSite;
@@ -88,9 +88,11 @@ public class NamespaceController {
     private NamespaceAnswer answer(NamespaceName name, ClusterStatus status) {
         Namespace settings = directory.namespaces().find(name)
                 .orElseGet(() -> new Namespace(name, s3.region(), s3.domain(), Optional.empty(), List.of()));
-        List<AccountUsage> accounts = status.accounts().stream().filter(usage -> name.contains(usage.account())).toList();
+        List<AccountUsage> accounts = status.accounts().stream().filter(usage -> name.contains(usage.account()))
+                .toList();
         return new NamespaceAnswer(name.value(), settings.region(), settings.domain().orElse(null),
-                settings.storagePolicy().orElse(status.defaultStoragePolicy()).value(), settings.slots(), accounts.size(),
+                settings.storagePolicy().orElse(status.defaultStoragePolicy()).value(), settings.slots(),
+                accounts.size(),
                 accounts.stream().mapToLong(AccountUsage::containers).sum(),
                 accounts.stream().mapToLong(AccountUsage::objects).sum(),
                 accounts.stream().mapToLong(AccountUsage::bytes).sum(),
@@ -104,7 +106,9 @@ public class NamespaceController {
         Namespace over(Namespace old) {
             return new Namespace(old.name(), region == null ? old.region() : region,
                     domain == null ? old.domain() : unlessEmpty(domain),
-                    storagePolicy == null ? old.storagePolicy() : unlessEmpty(storagePolicy).map(StoragePolicyName::new),
+                    storagePolicy == null
+                            ? old.storagePolicy()
+                            : unlessEmpty(storagePolicy).map(StoragePolicyName::new),
                     slots == null ? old.slots() : slots.stream().flatMap(slot -> unlessEmpty(slot).stream()).toList());
         }
 

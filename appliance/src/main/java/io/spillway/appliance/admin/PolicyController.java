@@ -160,7 +160,8 @@ public class PolicyController {
     @Needs(Role.VIEWER)
     List<PolicyAnswer.Version> versions(@PathVariable String policy) {
         return LongStream.iterate(inForce(policy).number(), number -> number > 0, number -> number - 1)
-                .limit(MOST_VERSIONS).mapToObj(number -> records.find(RequestNamespace.policy(policy), number)).flatMap(Optional::stream)
+                .limit(MOST_VERSIONS).mapToObj(number -> records.find(RequestNamespace.policy(policy), number))
+                .flatMap(Optional::stream)
                 .map(record -> new PolicyAnswer.Version(record.number(), record.registered(), record.text())).toList();
     }
 
@@ -182,7 +183,8 @@ public class PolicyController {
             LifecycleConversion.Converted converted = LifecycleConversion.convert(
                     lifecycle.xml() == null ? "" : lifecycle.xml(),
                     lifecycle.policy() == null ? "lifecycle" : lifecycle.policy(),
-                    lifecycle.buckets() == null ? List.of("*") : lifecycle.buckets(), name -> NamespaceName.local(policies.targetFor(RequestNamespace.current(), name)));
+                    lifecycle.buckets() == null ? List.of("*") : lifecycle.buckets(),
+                    name -> NamespaceName.local(policies.targetFor(RequestNamespace.current(), name)));
             return new PolicyAnswer.Written(converted.text(), converted.leftOut());
         } catch (LifecycleConversion.NoLifecycleException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
@@ -208,7 +210,8 @@ public class PolicyController {
     @Get("/{policy}/runs")
     @Needs(Role.VIEWER)
     List<RunAnswer> history(@PathVariable String policy) {
-        return runs.history(RequestNamespace.policy(policy)).stream().map(run -> answer(run, IntentCounts.NONE, null, List.of())).toList();
+        return runs.history(RequestNamespace.policy(policy)).stream()
+                .map(run -> answer(run, IntentCounts.NONE, null, List.of())).toList();
     }
 
     /** Runs it now; {@code note} says what that waits for, if it does. */
@@ -242,7 +245,8 @@ public class PolicyController {
         IntentCounts counts = version.isEmpty() || settled ? counts(found) : runs.lastCounts(found, version.get());
         List<String> waitsFor = new ArrayList<>();
         if (!settled || counts.byRule().values().stream().anyMatch(states -> states.containsKey(PLANNED))) {
-            policies.newest(RequestNamespace.policy(policy)).ifPresent(newest -> waitsFor.addAll(times(newest.policy())));
+            policies.newest(RequestNamespace.policy(policy))
+                    .ifPresent(newest -> waitsFor.addAll(times(newest.policy())));
         }
         if (!settled) {
             engine.alarms().stream().filter(alarm -> alarm.subject().startsWith("target "))
@@ -270,13 +274,15 @@ public class PolicyController {
     }
 
     private PolicyRecord inForce(String policy) {
-        return records.newest(RequestNamespace.policy(policy)).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
-                "no policy \"" + policy + "\" is in force; spillway policy list shows which are"));
+        return records.newest(RequestNamespace.policy(policy))
+                .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+                        "no policy \"" + policy + "\" is in force; spillway policy list shows which are"));
     }
 
     private PolicyRunRecord find(String policy, long run) {
-        return runs.find(RequestNamespace.policy(policy), run).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
-                "there is no run " + run + " of policy " + policy + "; its last 100 are known"));
+        return runs.find(RequestNamespace.policy(policy), run)
+                .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+                        "there is no run " + run + " of policy " + policy + "; its last 100 are known"));
     }
 
     private RunAnswer answer(PolicyRunRecord run, IntentCounts counts, @Nullable Boolean settled,

@@ -74,7 +74,8 @@ public class PolicyPlanController {
                     "give either the text of a policy, or the name of one to remove");
         }
         return answer(
-                plans.plan(accepted(policies.check(RequestNamespace.current(), change.text())), change.text(), Parameter.instant(change.at())));
+                plans.plan(accepted(policies.check(RequestNamespace.current(), change.text())), change.text(),
+                        Parameter.instant(change.at())));
     }
 
     public static Policy accepted(CheckResult checked) throws TierException {
@@ -146,8 +147,9 @@ public class PolicyPlanController {
 
     public Planned find(String plan) {
         return plans.find(plan)
-                .filter(planned -> RequestNamespace.contains(planned.change().policy())).orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
-                "there is no plan " + plan + "; the last 16 since the start are known: plan it again"));
+                .filter(planned -> RequestNamespace.contains(planned.change().policy()))
+                .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+                        "there is no plan " + plan + "; the last 16 since the start are known: plan it again"));
     }
 
     private PlanAnswer answer(Planned planned) {

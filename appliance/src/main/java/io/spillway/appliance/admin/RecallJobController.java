@@ -59,8 +59,10 @@ public class RecallJobController {
                 ? Optional.empty()
                 : Optional.of(recalls.bucket(RequestNamespace.bucket(wanted.bucket())));
         try {
-            return new RecallSelection(RequestNamespace.current(), bucket, wanted.prefix() == null ? "" : wanted.prefix(),
-                    Optional.ofNullable(wanted.policy()).map(RequestNamespace::policy), Optional.ofNullable(wanted.rule()),
+            return new RecallSelection(RequestNamespace.current(), bucket,
+                    wanted.prefix() == null ? "" : wanted.prefix(),
+                    Optional.ofNullable(wanted.policy()).map(RequestNamespace::policy),
+                    Optional.ofNullable(wanted.rule()),
                     Parameter.instant(wanted.since()), Parameter.instant(wanted.before()),
                     wanted.tags() == null ? List.of() : wanted.tags(), wanted.stays() != null);
         } catch (IllegalArgumentException e) {
@@ -87,7 +89,9 @@ public class RecallJobController {
     @Get
     @Needs(Role.VIEWER)
     List<RecallJobAnswer> list() {
-        return recalls.jobs().list().stream().filter(job -> job.selection().namespace().equals(RequestNamespace.current())).map(this::answer).toList();
+        return recalls.jobs().list().stream()
+                .filter(job -> job.selection().namespace().equals(RequestNamespace.current())).map(this::answer)
+                .toList();
     }
 
     /** How a recall goes. */

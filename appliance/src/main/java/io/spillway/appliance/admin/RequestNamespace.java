@@ -12,8 +12,8 @@ import io.spillway.admin.ErrorAnswer;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Namespace;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.tiering.policy.BucketLifecycles;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +38,13 @@ public final class RequestNamespace implements Ordered {
         if (name.equals(NamespaceName.DEFAULT.value()) || request.getPath().startsWith(NamespaceController.ROUTE)) {
             return null;
         }
-        Optional<Namespace> found = namespaces.all().values().stream().filter(one -> one.name().value().equals(name)).findAny();
+        Optional<Namespace> found = namespaces.all().values().stream().filter(one -> one.name().value().equals(name))
+                .findAny();
         found.ifPresent(namespace -> request.setAttribute(ATTRIBUTE, namespace));
         return found.isPresent()
                 ? null
-                : HttpResponse.notFound(new ErrorAnswer("there is no namespace \"" + name + "\"; see: spillway namespace list"));
+                : HttpResponse.notFound(
+                        new ErrorAnswer("there is no namespace \"" + name + "\"; see: spillway namespace list"));
     }
 
     /** After {@link LeaderFilter}, since a follower may not know a new namespace yet. */

@@ -48,21 +48,25 @@ class SalvageController {
     @Get
     @Needs(Role.VIEWER)
     List<SalvageAnswer> list() {
-        return salvages.list().stream().filter(status -> RequestNamespace.contains(status.bucket().value())).map(SalvageController::answer).toList();
+        return salvages.list().stream().filter(status -> RequestNamespace.contains(status.bucket().value()))
+                .map(SalvageController::answer).toList();
     }
 
     /** The progress or result of a bucket's last salvage or discard. */
     @Get("/{bucket}")
     @Needs(Role.VIEWER)
     SalvageAnswer show(@PathVariable String bucket) {
-        return list().stream().filter(salvage -> salvage.bucket().equals(RequestNamespace.bucket(bucket).value())).findFirst()
-                .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND, "bucket " + bucket + " has not been salvaged"));
+        return list().stream().filter(salvage -> salvage.bucket().equals(RequestNamespace.bucket(bucket).value()))
+                .findFirst()
+                .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+                        "bucket " + bucket + " has not been salvaged"));
     }
 
     /** Starts or resumes copying a lost bucket into a new one. */
     @Post("/{bucket}")
     @Needs(Role.OPERATOR)
-    SalvageAnswer start(@PathVariable String bucket, @Body NewSalvage request) throws ObjectStoreException, IOException {
+    SalvageAnswer start(@PathVariable String bucket, @Body NewSalvage request)
+            throws ObjectStoreException, IOException {
         try {
             return answer(salvages.salvage(RequestNamespace.bucket(bucket),
                     Optional.ofNullable(request.into()).filter(into -> !into.isEmpty()).map(RequestNamespace::bucket),
@@ -75,9 +79,11 @@ class SalvageController {
     /** Starts deleting a lost bucket with its chunks, packs and backups. */
     @Post("/{bucket}/discard")
     @Needs(Role.OPERATOR)
-    SalvageAnswer discard(@PathVariable String bucket, @Body BucketDiscard request) throws ObjectStoreException, IOException {
+    SalvageAnswer discard(@PathVariable String bucket, @Body BucketDiscard request)
+            throws ObjectStoreException, IOException {
         try {
-            return answer(salvages.discard(RequestNamespace.bucket(bucket), Boolean.TRUE.equals(request.force()), targets));
+            return answer(
+                    salvages.discard(RequestNamespace.bucket(bucket), Boolean.TRUE.equals(request.force()), targets));
         } catch (Salvages.RefusedException e) {
             throw new HttpStatusException(HttpStatus.CONFLICT, String.valueOf(e.getMessage()));
         }
@@ -86,14 +92,17 @@ class SalvageController {
     private static SalvageAnswer answer(SalvageStatus status) {
         Map<String, Long> counts = new LinkedHashMap<>();
         Stream.of(SalvageStatus.Result.values()).forEach(result -> counts.put(result.label(), status.count(result)));
-        String since = status.backup().map(made -> "After the backup of " + made.truncatedTo(ChronoUnit.SECONDS)).orElse("Without a backup");
+        String since = status.backup().map(made -> "After the backup of " + made.truncatedTo(ChronoUnit.SECONDS))
+                .orElse("Without a backup");
         List<String> unknown = status.state() != SalvageStatus.State.DONE
                 ? List.of()
-                : List.of(since + ", deletes, renames, metadata, tags and locks are unknown, and empty and inline objects leave no trace.",
+                : List.of(since
+                        + ", deletes, renames, metadata, tags and locks are unknown, and empty and inline objects leave no trace.",
                         "A rebuilt version may be a write that was never acknowledged.",
                         "The new bucket has versioning enabled. Of the bucket's settings, only object lock and encryption are copied.");
         return new SalvageAnswer(status.bucket().value(), status.into().map(ContainerName::value).orElse(null),
-                status.state().name().toLowerCase(Locale.ROOT), status.problem().orElse(null), status.backup().orElse(null), counts,
+                status.state().name().toLowerCase(Locale.ROOT), status.problem().orElse(null),
+                status.backup().orElse(null), counts,
                 status.findings(), unknown, status.report());
     }
 

@@ -114,7 +114,8 @@ public class SiteController {
     @Needs(Role.OPERATOR)
     SiteAnswer replicate(@Body Replicated buckets) throws TierException {
         List<String> strict = patterns("--strict", buckets.strict());
-        List<String> again = Optional.ofNullable(buckets.again()).orElse(List.of()).stream().map(RequestNamespace::qualify).toList();
+        List<String> again = Optional.ofNullable(buckets.again()).orElse(List.of()).stream()
+                .map(RequestNamespace::qualify).toList();
         List<String> added = patterns("add", buckets.add());
         if (buckets.patterns() != null && !added.isEmpty()) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
@@ -147,7 +148,8 @@ public class SiteController {
     @Needs(Role.OPERATOR)
     SiteAnswer end(@Body Ended ended) throws TierException {
         done(pair -> {
-            pair.end(Optional.ofNullable(ended.buckets()).orElse(List.of()).stream().map(RequestNamespace::qualify).toList());
+            pair.end(Optional.ofNullable(ended.buckets()).orElse(List.of()).stream().map(RequestNamespace::qualify)
+                    .toList());
             return true;
         });
         return status();

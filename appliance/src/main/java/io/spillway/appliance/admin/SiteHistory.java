@@ -58,9 +58,11 @@ public final class SiteHistory {
 
     private SiteHistory(KeptTexts texts, Path folder, InstantSource clock, NamespaceName namespace) {
         this.opener = other -> new SiteHistory(texts, folder, clock, other);
-        this.proofs = new Certificates<>(texts, folder.resolve(namespace.qualify("site-certificates.jsonl")), ProofAnswer.class,
+        this.proofs = new Certificates<>(texts, folder.resolve(namespace.qualify("site-certificates.jsonl")),
+                ProofAnswer.class,
                 proof -> proof.buckets().size());
-        this.drills = new Certificates<>(texts, folder.resolve(namespace.qualify("site-drills.jsonl")), DrillAnswer.class,
+        this.drills = new Certificates<>(texts, folder.resolve(namespace.qualify("site-drills.jsonl")),
+                DrillAnswer.class,
                 drill -> drill.buckets().size());
         this.clock = clock;
         this.savedLag = new ReplicatedFile(texts, "site/" + namespace.qualify("lag"));

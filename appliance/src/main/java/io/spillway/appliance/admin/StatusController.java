@@ -21,8 +21,8 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.AccountUsage;
-import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.name.Namespace;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.tier.alarm.Alarm;
@@ -85,7 +85,8 @@ public class StatusController {
         long all = accounts.stream().mapToLong(AccountUsage::bytes).sum();
         return new StatusAnswer(facts.version(), status.cluster().toString(), facts.node().toString(),
                 facts.s3().toString(), facts.swift().map(URI::toString).orElse(null), facts.dataDirectory().toString(),
-                RequestNamespace.settings().flatMap(Namespace::storagePolicy).orElse(status.defaultStoragePolicy()).toString(),
+                RequestNamespace.settings().flatMap(Namespace::storagePolicy).orElse(status.defaultStoragePolicy())
+                        .toString(),
                 Math.max(0, all - away - lost),
                 status.volumes().stream()
                         .map(volume -> new Volume(volume.node().toString(), volume.volume().toString(), volume.score(),
@@ -95,7 +96,8 @@ public class StatusController {
                         usage.objects(), usage.bytes(), usage.usage().former())).toList(),
                 count.map(TierStatistics.Count::at).orElse(null),
                 targets.list().stream()
-                .filter(target -> RequestNamespace.contains(target.record().name())).map(target -> target(target, count, today, alarms)).toList(),
+                        .filter(target -> RequestNamespace.contains(target.record().name()))
+                        .map(target -> target(target, count, today, alarms)).toList(),
                 count.map(counted -> counted.of(MeteredTransitions.HERE).moving()).orElse(0L),
                 today.getOrDefault(MeteredTransitions.HERE, Moves.NONE).recalled(),
                 status.tolerance()

@@ -39,14 +39,15 @@ public class TargetAuditController {
     @Needs(Role.VIEWER)
     List<TargetAuditAnswer> list() throws ObjectStoreException {
         return engine.auditor().reports().stream()
-                .filter(report -> RequestNamespace.contains(report.target())).map(TargetAuditController::answer).toList();
+                .filter(report -> RequestNamespace.contains(report.target())).map(TargetAuditController::answer)
+                .toList();
     }
 
     /** Begins an audit of a target now, or goes on with one that waits. */
     @Post
     @Needs(Role.OPERATOR)
     TargetAuditAnswer begin(@Body NewAudit audit) throws TierException, ObjectStoreException {
-        String target = RequestNamespace.qualify( audit.target());
+        String target = RequestNamespace.qualify(audit.target());
         return answer(engine.auditor().ask(target).orElseThrow(() -> new TierException(
                 TargetRecords.members(target).size() > 1
                         ? target + " is a pair of targets; each has an audit of its own, so name one of them"

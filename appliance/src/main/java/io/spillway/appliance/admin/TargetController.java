@@ -104,7 +104,8 @@ public class TargetController {
     @Post("/take-overs")
     @Needs(Role.OPERATOR)
     TargetAnswer takeOver(@Body TargetName target) throws TierException, ObjectStoreException {
-        Optional<Site> writes = pairs.flatMap(all -> all.find(RequestNamespace.current())).flatMap(SitePair::site).filter(site -> site.role() == SealedSite.Role.FOLLOWS);
+        Optional<Site> writes = pairs.flatMap(all -> all.find(RequestNamespace.current())).flatMap(SitePair::site)
+                .filter(site -> site.role() == SealedSite.Role.FOLLOWS);
         if (writes.isPresent()) {
             throw new TierException("site " + writes.get().name() + " is the primary and owns target " + target.given()
                     + ". Fail over to this site first: spillway site promote");
@@ -152,7 +153,9 @@ public class TargetController {
 
     /** A target's settings name accounts without the prefix of their namespace. */
     private static List<String> local(@Nullable List<String> accounts) {
-        return accounts == null ? List.of() : accounts.stream().map(RequestNamespace::qualify).map(NamespaceName::local).toList();
+        return accounts == null
+                ? List.of()
+                : accounts.stream().map(RequestNamespace::qualify).map(NamespaceName::local).toList();
     }
 
     private TargetAnswer answer(Described target) {
@@ -228,7 +231,8 @@ public class TargetController {
             if (settings != null && settings.containsValue(null)) {
                 throw new HttpStatusException(HttpStatus.BAD_REQUEST, "a setting of a target is null; leave it out");
             }
-            return new TargetRequest(RequestNamespace.qualify(name), type, settings == null ? Map.of() : settings, secrets());
+            return new TargetRequest(RequestNamespace.qualify(name), type, settings == null ? Map.of() : settings,
+                    secrets());
         }
 
         private Map<String, Secret> secrets() {

@@ -66,7 +66,9 @@ public final class TenantFilter implements Ordered {
     /** The account that a request concerns: a tenant's own, or the one that an administrator names. */
     public static AccountName account(HttpRequest<?> request, @Nullable String named) {
         Optional<AccountName> own = tenant(request).map(AccessKey::account);
-        AccountName account = named == null ? own.orElseGet(() -> RequestNamespace.account(AccountName.DEFAULT.value())) : RequestNamespace.account(named);
+        AccountName account = named == null
+                ? own.orElseGet(() -> RequestNamespace.account(AccountName.DEFAULT.value()))
+                : RequestNamespace.account(named);
         if (!own.orElse(account).equals(account)) {
             throw new HttpStatusException(HttpStatus.FORBIDDEN,
                     "the access key belongs to another account; leave the account out");

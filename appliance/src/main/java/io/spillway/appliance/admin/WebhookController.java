@@ -44,17 +44,19 @@ public class WebhookController {
     @Needs(Role.VIEWER)
     List<WebhookAnswer> list() {
         return webhooks.listInCluster().stream()
-                .filter(standing -> RequestNamespace.contains(standing.webhook().name())).map(WebhookController::answer).toList();
+                .filter(standing -> RequestNamespace.contains(standing.webhook().name())).map(WebhookController::answer)
+                .toList();
     }
 
     /** Adds a webhook, or changes a known one. Buckets tell it of events when their owners say so, by S3. */
     @Post
     @Needs(Role.OPERATOR)
     WebhookAnswer add(@Body NewWebhook webhook) {
-        String name = RequestNamespace.qualify( webhook.name());
+        String name = RequestNamespace.qualify(webhook.name());
         Optional<AccountName> account = ALL.equals(webhook.account())
                 ? Optional.empty()
-                : Optional.of(RequestNamespace.account(Optional.ofNullable(webhook.account()).orElse(AccountName.DEFAULT.value())));
+                : Optional.of(RequestNamespace
+                        .account(Optional.ofNullable(webhook.account()).orElse(AccountName.DEFAULT.value())));
         return answer(Parameter.read(url -> webhooks.put(new Webhook(name, account, URI.create(url),
                 Boolean.TRUE.equals(webhook.inside()), Optional.ofNullable(webhook.token()).map(Secret::new))),
                 webhook.url()));

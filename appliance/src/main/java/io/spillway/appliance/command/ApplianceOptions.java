@@ -64,7 +64,9 @@ final class ApplianceOptions {
         if (!namespace.isDefault()) {
             if (!spec.commandLine().getParseResult().hasMatchedOption("--json")) {
                 // Pasted without the option, a suggested command would act on the default namespace.
-                spec.commandLine().getErr().format("In namespace %1$s; any suggested command also needs --namespace %1$s.%n", namespace).flush();
+                spec.commandLine().getErr()
+                        .format("In namespace %1$s; any suggested command also needs --namespace %1$s.%n", namespace)
+                        .flush();
             }
             try {
                 // An earlier release would ignore the option, and act on its only namespace.

@@ -95,23 +95,25 @@ final class ClusterCommand {
         for (NodeAnswer node : cluster.nodes()) {
             table.add(node.node(), node.address(),
                     !node.answers() ? "away" : node.leads() ? "leader" : "follower",
-                    String.valueOf(node.behind()), String.valueOf(node.volumes()), Objects.requireNonNullElse(node.role(), "root"));
+                    String.valueOf(node.behind()), String.valueOf(node.volumes()),
+                    Objects.requireNonNullElse(node.role(), "root"));
         }
         long away = cluster.nodes().stream().filter(node -> !node.answers()).count();
         int more = (cluster.nodes().size() - 1) / 2 - (int) away;
-        return table + "%n%s%n%s%n".formatted(cluster.outlook().map(text -> text + " See \"spillway cluster groups\".").orElse(cluster.nodes().size() == 1
-                ? "There is one node. \"spillway cluster invite\" lets another one join."
-                : more >= 0 && cluster.nodes().stream().noneMatch(NodeAnswer::leads)
-                        ? "This node knows of no leader. If it was removed or decommissioned, shut it down."
-                        : more > 0
-                                ? "Service continues if " + more
-                                        + (more == 1 ? " more node fails." : " more nodes fail.")
-                                        + "%nThat counts the quorum only; \"spillway status\" shows what the objects survive."
-                                                .formatted()
-                                : more == 0
-                                        ? "If one more node fails, reads and writes stop until it is back."
-                                        : "Too many nodes are down for a quorum, so nothing can be read or written. Start them."
-                                                + " If they are lost for good, see \"spillway cluster recover\"."),
+        return table + "%n%s%n%s%n".formatted(cluster.outlook().map(text -> text + " See \"spillway cluster groups\".")
+                .orElse(cluster.nodes().size() == 1
+                        ? "There is one node. \"spillway cluster invite\" lets another one join."
+                        : more >= 0 && cluster.nodes().stream().noneMatch(NodeAnswer::leads)
+                                ? "This node knows of no leader. If it was removed or decommissioned, shut it down."
+                                : more > 0
+                                        ? "Service continues if " + more
+                                                + (more == 1 ? " more node fails." : " more nodes fail.")
+                                                + "%nThat counts the quorum only; \"spillway status\" shows what the objects survive."
+                                                        .formatted()
+                                        : more == 0
+                                                ? "If one more node fails, reads and writes stop until it is back."
+                                                : "Too many nodes are down for a quorum, so nothing can be read or written. Start them."
+                                                        + " If they are lost for good, see \"spillway cluster recover\"."),
                 (cluster.repairPaused()
                         ? "Repair is paused: copies are neither counted nor made until \"spillway jobs resume repair\"."
                         : text(cluster.repair()))
@@ -161,8 +163,10 @@ final class ClusterCommand {
     int recover(@Mixin ConfigurationOptions options, @Mixin Confirmation confirmation) throws Exception {
         NodeConfiguration node = options.builder().build().node();
         if (new ClusterRecovery(node, confirmation, out).run()) {
-            out.printf("%nRecovered. Start the node, remove the lost nodes, and check the other groups:%n%n  spillway serve --data %s%s%n"
-                    + "  spillway cluster remove NODE%n  spillway cluster groups%n", Shell.quote(node.data()), options.repeated());
+            out.printf(
+                    "%nRecovered. Start the node, remove the lost nodes, and check the other groups:%n%n  spillway serve --data %s%s%n"
+                            + "  spillway cluster remove NODE%n  spillway cluster groups%n",
+                    Shell.quote(node.data()), options.repeated());
             return ExitCode.DONE;
         }
         out.printf(
@@ -174,7 +178,8 @@ final class ClusterCommand {
 
     @Command(name = "groups", description = "Shows the Raft groups that hold the metadata, or the group of one bucket.", footer = {
             "%nExamples:", "  spillway cluster groups", "  spillway cluster groups photos"})
-    int groups(@Parameters(paramLabel = "BUCKET", arity = "0..1", description = "Show only this bucket's group.") @Nullable String bucket,
+    int groups(
+            @Parameters(paramLabel = "BUCKET", arity = "0..1", description = "Show only this bucket's group.") @Nullable String bucket,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             if (bucket == null) {
@@ -186,7 +191,8 @@ final class ClusterCommand {
         return ExitCode.DONE;
     }
 
-    @Command(name = "move", description = {"Moves a bucket's metadata to another group. Its chunks stay where they are.",
+    @Command(name = "move", description = {
+            "Moves a bucket's metadata to another group. Its chunks stay where they are.",
             "Clients keep writing, with a pause of up to two seconds at the end."}, footer = {"%nExample:",
                     "  spillway cluster move photos --to 3 --wait"})
     int move(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
@@ -202,7 +208,8 @@ final class ClusterCommand {
 
     @Command(name = "rebalance", description = "Moves buckets out of the root group, and levels the other groups by their objects.", footer = {
             "%nExample:", "  spillway cluster rebalance --wait"})
-    int rebalance(@Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+    int rebalance(@Mixin Waiting waiting, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
         try (AdminClient client = appliance.connect()) {
             client.execute(ClusterCalls.rebalance());
             int code = awaitMoves(waiting, () -> client.call(ClusterCalls.groups()).pendingMoves());
@@ -214,21 +221,27 @@ final class ClusterCommand {
     private int awaitMoves(Waiting waiting, Waiting.Question<Integer> pending) throws Exception {
         PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
         if (!waiting.wanted()
-                || Waiting.until(left -> left == 0, waiting.end(), pending.ask(), pending, left -> "pending moves: " + left, err) == 0) {
+                || Waiting.until(left -> left == 0, waiting.end(), pending.ask(), pending,
+                        left -> "pending moves: " + left, err) == 0) {
             return ExitCode.DONE;
         }
         err.println("spillway: not finished after " + waiting.limit() + "; the appliance continues");
         return ExitCode.FAILED;
     }
 
-    @Command(name = "recover-group", description = {"Continues a metadata group after most of its nodes are lost for good.",
+    @Command(name = "recover-group", description = {
+            "Continues a metadata group after most of its nodes are lost for good.",
             "Remove the lost nodes first. Asks for confirmation. For the root group, use \"cluster recover\"."}, footer = {
                     "%nExample:", "  spillway cluster recover-group 3"})
-    int recoverGroup(@Parameters(paramLabel = "GROUP", description = "The group, as \"cluster groups\" names it.") int group,
-            @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+    int recoverGroup(
+            @Parameters(paramLabel = "GROUP", description = "The group, as \"cluster groups\" names it.") int group,
+            @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
         try (AdminClient client = appliance.connect()) {
-            confirmation.requireWord("The latest writes to this group's buckets may be lost. If no member is left, its buckets need"
-                    + " \"spillway salvage\". With a second site, this one refuses writes until \"spillway site remove\".", "recover");
+            confirmation.requireWord(
+                    "The latest writes to this group's buckets may be lost. If no member is left, its buckets need"
+                            + " \"spillway salvage\". With a second site, this one refuses writes until \"spillway site remove\".",
+                    "recover");
             answer.print(out, client, ClusterCalls.recoverGroup(group),
                     _ -> "group %d is being recovered; watch \"spillway cluster groups\"%n".formatted(group));
         }

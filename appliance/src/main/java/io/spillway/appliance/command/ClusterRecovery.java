@@ -71,10 +71,12 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
     private static String report(ForcedQuorum.Survey survey, List<Peer> others, boolean keepsNodes) {
         List<String> lines = new ArrayList<>();
         others.forEach(peer -> lines
-                .add((keepsNodes ? "Leaves the root group: " : "Node to remove: ") + GroupMember.nodeOf(peer.name()) + " at " + GroupMember.addressOf(peer)));
+                .add((keepsNodes ? "Leaves the root group: " : "Node to remove: ") + GroupMember.nodeOf(peer.name())
+                        + " at " + GroupMember.addressOf(peer)));
         lines.add("Last change on this node: " + survey.lastChange() + ". Later writes and deletes are lost.");
         if (!keepsNodes) {
-            lines.add("Object versions and parts that are unreadable until other volumes return: " + survey.unreadable());
+            lines.add(
+                    "Object versions and parts that are unreadable until other volumes return: " + survey.unreadable());
         }
         if (survey.damagedBuckets() > 0) {
             lines.add("Buckets with corrupt metadata, which only another survivor or a restore can bring back: "

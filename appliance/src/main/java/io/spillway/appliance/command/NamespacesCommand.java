@@ -44,8 +44,10 @@ final class NamespacesCommand {
         fields.put("storagePolicy", storagePolicy);
         fields.put("slots", slots);
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client, NamespaceCalls.create(fields), made -> "namespace " + name + " is ready, in region "
-                    + made.region() + "\nAdd an account with: spillway key create --account NAME --namespace " + name + "\n");
+            answer.print(out, client, NamespaceCalls.create(fields),
+                    made -> "namespace " + name + " is ready, in region "
+                            + made.region() + "\nAdd an account with: spillway key create --account NAME --namespace "
+                            + name + "\n");
         }
         return ExitCode.DONE;
     }
@@ -72,10 +74,12 @@ final class NamespacesCommand {
     }
 
     private static String text(NamespaceAnswer[] namespaces) {
-        TextTable table = new TextTable("NAME", "REGION", "DOMAIN", "STORAGE", "SLOTS", "BUCKETS", "SIZE", "REPLICATION");
+        TextTable table = new TextTable("NAME", "REGION", "DOMAIN", "STORAGE", "SLOTS", "BUCKETS", "SIZE",
+                "REPLICATION");
         for (NamespaceAnswer one : namespaces) {
             table.add(one.name(), one.region(), Objects.requireNonNullElse(one.domain(), "-"), one.storagePolicy(),
-                    one.slots().isEmpty() ? "all" : String.join(",", one.slots()), one.buckets(), new DataSize(one.bytes()),
+                    one.slots().isEmpty() ? "all" : String.join(",", one.slots()), one.buckets(),
+                    new DataSize(one.bytes()),
                     one.replication());
         }
         return table.toString();

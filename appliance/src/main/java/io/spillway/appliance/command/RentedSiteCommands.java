@@ -91,13 +91,15 @@ final class RentedSiteCommands {
         String cluster = appliance.call(ClusterCalls.status()).cluster();
         return appliance.namespace().isDefault()
                 ? cluster
-                : UUID.nameUUIDFromBytes(appliance.namespace().qualify(cluster).getBytes(StandardCharsets.UTF_8)).toString();
+                : UUID.nameUUIDFromBytes(appliance.namespace().qualify(cluster).getBytes(StandardCharsets.UTF_8))
+                        .toString();
     }
 
     private static String s3Region(AdminClient appliance) throws UnreachableException, RefusedException {
         return appliance.namespace().isDefault()
                 ? ""
-                : Stream.of(appliance.call(NamespaceCalls.list())).filter(one -> one.name().equals(appliance.namespace().value()))
+                : Stream.of(appliance.call(NamespaceCalls.list()))
+                        .filter(one -> one.name().equals(appliance.namespace().value()))
                         .findFirst().orElseThrow().region();
     }
 

@@ -60,21 +60,28 @@ final class SalvageCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (bucket.isEmpty() ? discard || !into.isEmpty() : discard && !into.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "name the lost bucket, and at most one of --into and --discard");
+            throw new ParameterException(spec.commandLine(),
+                    "name the lost bucket, and at most one of --into and --discard");
         }
         try (AdminClient client = appliance.connect()) {
             if (bucket.isEmpty()) {
                 List<SalvageAnswer> all = List.of(client.call(SalvageCalls.list()));
                 answer.print(out, AdminClient.write(all),
-                        () -> all.isEmpty() ? "no salvages\n" : all.stream().map(SalvageCommand::text).collect(Collectors.joining()));
+                        () -> all.isEmpty()
+                                ? "no salvages\n"
+                                : all.stream().map(SalvageCommand::text).collect(Collectors.joining()));
                 return ExitCode.DONE;
             }
             if (discard) {
-                confirmation.requireWord("This deletes all chunks, packs and backups of bucket " + bucket + ".", bucket);
+                confirmation.requireWord("This deletes all chunks, packs and backups of bucket " + bucket + ".",
+                        bucket);
             }
-            SalvageAnswer result = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + LONGEST.toNanos(),
-                    client.call(discard ? SalvageCalls.discard(bucket, force) : SalvageCalls.start(bucket, into, force)),
-                    () -> client.call(SalvageCalls.show(bucket)), SalvageCommand::progress, spec.commandLine().getErr());
+            SalvageAnswer result = Waiting.until(now -> !now.state().equals("running"),
+                    System.nanoTime() + LONGEST.toNanos(),
+                    client.call(
+                            discard ? SalvageCalls.discard(bucket, force) : SalvageCalls.start(bucket, into, force)),
+                    () -> client.call(SalvageCalls.show(bucket)), SalvageCommand::progress,
+                    spec.commandLine().getErr());
             answer.print(out, AdminClient.write(result), () -> text(result));
             if (result.problem() != null) {
                 throw new RefusedException("the salvage ended early: " + result.problem());
@@ -89,8 +96,10 @@ final class SalvageCommand implements Callable<Integer> {
     }
 
     private static String text(SalvageAnswer salvage) {
-        String head = "bucket " + salvage.bucket() + (salvage.into() == null ? "" : " into " + salvage.into()) + ": " + progress(salvage);
-        return Stream.of(List.of(head), salvage.findings(), salvage.unknown(), List.of("Full report: " + salvage.report()))
+        String head = "bucket " + salvage.bucket() + (salvage.into() == null ? "" : " into " + salvage.into()) + ": "
+                + progress(salvage);
+        return Stream
+                .of(List.of(head), salvage.findings(), salvage.unknown(), List.of("Full report: " + salvage.report()))
                 .flatMap(List::stream).collect(Collectors.joining("\n", "", "\n"));
     }
 }

@@ -26,7 +26,8 @@ final class Keys {
             "The node's data directory: identity, metadata and credentials. Each node needs its own.");
     static final Key<Path> VOLUMES = new Key<>("volumes", LIST, ValueType.PATH, "",
             "Folders that hold chunks, ideally one per disk. Without any, one volume inside the data directory.");
-    static final Key<ContainerName> BUCKETS = new Key<>("buckets", LIST, new ValueType<>("name", NamespaceName.DEFAULT::bucket),
+    static final Key<ContainerName> BUCKETS = new Key<>("buckets", LIST,
+            new ValueType<>("name", NamespaceName.DEFAULT::bucket),
             "",
             "Buckets to create in the root key's account. Each is created once, at the first start that lists it.");
     static final Key<Profile> PROFILE = new Key<>("profile", SINGLE, ValueType.PROFILE, "auto",

@@ -30,14 +30,16 @@ final class ServicesConfiguration {
             }
         }
         if (settings.get(Keys.REPLACE_AFTER).compareTo(Duration.ofSeconds(10)) < 0) {
-            throw new IllegalArgumentException(Keys.REPLACE_AFTER.name() + " must be at least 10s, and should outlast a restart");
+            throw new IllegalArgumentException(
+                    Keys.REPLACE_AFTER.name() + " must be at least 10s, and should outlast a restart");
         }
         Map<Score, String> formulas = new EnumMap<>(Score.class);
         for (Map.Entry<Score, Key<String>> formula : Keys.SCORES.entrySet()) {
             formulas.put(formula.getKey(), settings.get(formula.getValue()));
         }
         return new Services(settings.get(Keys.CLUSTER_LOCATION), settings.family(Keys.CLUSTER_TAGS), slots,
-                new Scoring(formulas), settings.get(Keys.VERIFY_EVERY), settings.get(Keys.CLUSTER_ROLE).equals("storage"),
+                new Scoring(formulas), settings.get(Keys.VERIFY_EVERY),
+                settings.get(Keys.CLUSTER_ROLE).equals("storage"),
                 settings.get(Keys.REPLACE_AFTER));
     }
 }

@@ -83,7 +83,9 @@ public class FunctionController {
         boolean all = account == null && TenantFilter.tenant(request).isEmpty();
         AccountName owner = TenantFilter.account(request, account);
         Map<String, RunHistory.Totals> totals = history.totals();
-        return catalog.current().stream().filter(function -> (all && RequestNamespace.contains(function.id().account())) || function.id().account().equals(owner))
+        return catalog.current().stream()
+                .filter(function -> (all && RequestNamespace.contains(function.id().account()))
+                        || function.id().account().equals(owner))
                 .map(function -> answer(function, totals)).toList();
     }
 

@@ -28,23 +28,28 @@ final class NamespaceMetrics {
                 sum(namespaces, accounts, AccountUsage::bytes));
     }
 
-    static void replication(Gauges gauges, Namespaces namespaces, Function<NamespaceName, Optional<ReplicationLag>> lag) {
+    static void replication(Gauges gauges, Namespaces namespaces,
+            Function<NamespaceName, Optional<ReplicationLag>> lag) {
         gauges.set("namespace.site.behind.seconds", "Replication lag of a paired namespace.",
                 each(namespaces, name -> lag.apply(name).map(now -> now.behind().toMillis() / 1000.0)));
-        gauges.set("namespace.site.late.objects", "Objects of a namespace whose data has not reached its secondary site.",
+        gauges.set("namespace.site.late.objects",
+                "Objects of a namespace whose data has not reached its secondary site.",
                 each(namespaces, name -> lag.apply(name).map(ReplicationLag::late)));
         gauges.set("namespace.site.left.behind.objects", "Unresolved divergent writes of a namespace.",
                 each(namespaces, name -> lag.apply(name).map(ReplicationLag::left)));
     }
 
-    private static Map<Tags, Number> sum(Namespaces namespaces, List<AccountUsage> accounts, ToLongFunction<AccountUsage> figure) {
+    private static Map<Tags, Number> sum(Namespaces namespaces, List<AccountUsage> accounts,
+            ToLongFunction<AccountUsage> figure) {
         return each(namespaces,
-                name -> Optional.of(accounts.stream().filter(usage -> name.contains(usage.account())).mapToLong(figure).sum()));
+                name -> Optional
+                        .of(accounts.stream().filter(usage -> name.contains(usage.account())).mapToLong(figure).sum()));
     }
 
     private static Map<Tags, Number> each(Namespaces namespaces, Function<NamespaceName, Optional<Number>> figure) {
         Map<Tags, Number> values = new LinkedHashMap<>();
-        namespaces.names().forEach(name -> figure.apply(name).ifPresent(value -> values.put(Tags.of("namespace", name.value()), value)));
+        namespaces.names().forEach(
+                name -> figure.apply(name).ifPresent(value -> values.put(Tags.of("namespace", name.value()), value)));
         return values;
     }
 }

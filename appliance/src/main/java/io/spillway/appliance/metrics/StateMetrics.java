@@ -31,8 +31,8 @@ import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.name.Namespaces;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.view.ClusterView;
@@ -90,7 +90,8 @@ public final class StateMetrics {
             Webhooks webhooks, Alerts alerts,
             TransferJobs transfers, Supplier<Map<String, Job.Progress>> jobs, Map<String, Path> certificates,
             Path directory,
-            Supplier<Map<String, Long>> droppedLines, Function<NamespaceName, Optional<ReplicationLag>> site, Namespaces namespaces, FormatLevels levels,
+            Supplier<Map<String, Long>> droppedLines, Function<NamespaceName, Optional<ReplicationLag>> site,
+            Namespaces namespaces, FormatLevels levels,
             Clock clock) {}
 
     StateMetrics(MeterRegistry registry, Sources sources) {
@@ -161,7 +162,7 @@ public final class StateMetrics {
             gauge("volume.free.bytes", "Free space on a volume for new objects.", free);
             tolerance(status.tolerance());
             List<AccountUsage> accounts = status.accounts();
-        NamespaceMetrics.usage(this::gauge, sources.namespaces(), accounts);
+            NamespaceMetrics.usage(this::gauge, sources.namespaces(), accounts);
             gauge("accounts", "Accounts that own buckets.", one(accounts.size()));
             gauge("buckets", "Buckets of all accounts.",
                     one(accounts.stream().mapToLong(AccountUsage::containers).sum()));
@@ -172,7 +173,9 @@ public final class StateMetrics {
                     one(sources.garbage()
                             .containersWithGarbage(sources.clock().instant(), Optional.empty(), MOST_GARBAGE).size()));
             gauge("directory.free.bytes", "Free space on the disk that holds the Raft log and metadata.",
-                    one(Files.getFileStore(Files.exists(sources.directory()) ? sources.directory() : sources.directory().resolveSibling(".")).getUsableSpace()));
+                    one(Files.getFileStore(Files.exists(sources.directory())
+                            ? sources.directory()
+                            : sources.directory().resolveSibling(".")).getUsableSpace()));
             long silent = status.nodes().stream().filter(ClusterView.NodeReport::isSilent).count();
             up.put(Tags.empty(), silent == 0 || 2 * silent < status.nodes().size() ? 1 : 0);
         } catch (ObjectStoreException | IOException _) {

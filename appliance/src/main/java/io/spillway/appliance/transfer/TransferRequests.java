@@ -206,7 +206,8 @@ public final class TransferRequests {
         if (owner.filter(account -> !names.contains(account.value())).isPresent()) {
             throw new Refused("bucket " + bucket + " belongs to account " + owner.get() + "; leave out --account");
         }
-        return directory.accounts().stream().filter(bucket.namespace()::contains).filter(account -> names.contains(account.value())).findAny()
+        return directory.accounts().stream().filter(bucket.namespace()::contains)
+                .filter(account -> names.contains(account.value())).findAny()
                 .orElseThrow(() -> new Refused("there is no account " + wanted + "; spillway account list shows them"));
     }
 

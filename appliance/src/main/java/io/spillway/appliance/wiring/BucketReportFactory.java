@@ -54,7 +54,8 @@ final class BucketReportFactory {
         @Override
         public List<ContainerName> names() {
             Set<NamespaceName> secondaries = directory.secondaries();
-            return directory.accounts().stream().filter(account -> !secondaries.contains(account.namespace())).flatMap(account -> directory.containersOf(account).stream())
+            return directory.accounts().stream().filter(account -> !secondaries.contains(account.namespace()))
+                    .flatMap(account -> directory.containersOf(account).stream())
                     .map(ContainerEntry::name).toList();
         }
 

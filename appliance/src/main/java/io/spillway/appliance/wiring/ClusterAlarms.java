@@ -57,12 +57,17 @@ final class ClusterAlarms implements Alerts.Source {
         List<String> reachable = nodes.stream().filter(node -> node.answers() || node.node().equals(self))
                 .map(node -> node.node().toString()).sorted().toList();
         GroupMap map = membership.cluster().directory().groups().map();
-        if (!map.exists() || map.tolerance(map.group(GroupMap.ROOT), reachable::contains) >= 0 || reachable.indexOf(self.toString()) != 0) {
+        if (!map.exists() || map.tolerance(map.group(GroupMap.ROOT), reachable::contains) >= 0
+                || reachable.indexOf(self.toString()) != 0) {
             return Optional.empty();
         }
         return Optional.of(new Alarm("cluster quorum",
                 "This node reaches only " + reachable.size() + " of " + nodes.size()
-                        + " nodes, so " + (map.groups().size() > 1 ? "it stops serving within five minutes" : "it can neither read nor write") + ". Start the others or repair the network."
+                        + " nodes, so "
+                        + (map.groups().size() > 1
+                                ? "it stops serving within five minutes"
+                                : "it can neither read nor write")
+                        + ". Start the others or repair the network."
                         + " If they are lost: spillway cluster recover",
                 clock.instant(), 1));
     }

@@ -25,9 +25,9 @@ import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.UsageCounter;
 import io.spillway.cluster.api.encryption.KeyService;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.Authoriser;
-import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.VolumeOwner;
@@ -87,7 +87,8 @@ final class ClusterFactory {
     @Singleton
     ClusterMembership membership(Bootstrap bootstrap, MasterKeySource masterKeys) throws IOException {
         return shutdown.add("cluster port",
-                new ClusterMembership(configuration.node().data(), identity, bootstrap.address(), configuration.node().services().storageOnly(), masterKeys, random,
+                new ClusterMembership(configuration.node().data(), identity, bootstrap.address(),
+                        configuration.node().services().storageOnly(), masterKeys, random,
                         clock));
     }
 
@@ -95,7 +96,8 @@ final class ClusterFactory {
     ClusterNode cluster(ClusterMembership membership, BackReferences above, VaultConnection vault)
             throws StartException, IOException {
 
-        Authoriser authoriser = new SiteAuthoriser(AUTHORISER, namespace -> above.sitePairs().find(namespace).flatMap(SitePair::siteForWrite));
+        Authoriser authoriser = new SiteAuthoriser(AUTHORISER,
+                namespace -> above.sitePairs().find(namespace).flatMap(SitePair::siteForWrite));
         try {
             membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));
             ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
@@ -160,6 +162,7 @@ final class ClusterFactory {
                 (switch (configuration.node().profile()) {
                     case SMALL -> ClusterConfiguration.Profile.SMALL;
                     case NORMAL -> ClusterConfiguration.Profile.NORMAL;
-                }).opening(store.openBuckets()).serving(configuration.gatewayLimits().requests()), store.accountLimits(), member);
+                }).opening(store.openBuckets()).serving(configuration.gatewayLimits().requests()),
+                store.accountLimits(), member);
     }
 }

@@ -44,7 +44,8 @@ final class FunctionFactory {
 
     @Singleton
     RunHistory history(FunctionCatalog catalog, ClusterMembership membership) {
-        var history = new RunHistory(catalog, membership.self().toString(), query -> membership.routes().collect(RUNS, query), clock);
+        var history = new RunHistory(catalog, membership.self().toString(),
+                query -> membership.routes().collect(RUNS, query), clock);
         membership.routes().registerText(RUNS, history::report);
         return history;
     }

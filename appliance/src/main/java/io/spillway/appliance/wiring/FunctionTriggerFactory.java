@@ -79,8 +79,12 @@ final class FunctionTriggerFactory {
         @Override
         public String leaderOf(String bucket) {
             try {
-                Optional<TriggerSite.Bucket> found = peers.isSpread() && !bucket.isEmpty() ? bucket(new ContainerName(bucket)) : Optional.empty();
-                return found.isEmpty() ? "" : cluster.directory().groups().leaderOf(peers.groupOf(found.get().ref())).toString();
+                Optional<TriggerSite.Bucket> found = peers.isSpread() && !bucket.isEmpty()
+                        ? bucket(new ContainerName(bucket))
+                        : Optional.empty();
+                return found.isEmpty()
+                        ? ""
+                        : cluster.directory().groups().leaderOf(peers.groupOf(found.get().ref())).toString();
             } catch (IOException _) {
                 return "";
             }

@@ -64,7 +64,8 @@ final class KeyFactory {
 
     @Singleton
     AccountKeys accountKeys(MasterKey master, ClusterMembership membership) throws IOException {
-        return AccountKeys.open(configuration.node().data(), master, membership::spread, random, clock).createdAtRoot(membership.peers());
+        return AccountKeys.open(configuration.node().data(), master, membership::spread, random, clock)
+                .createdAtRoot(membership.peers());
     }
 
     @Singleton

@@ -61,7 +61,8 @@ final class MetricsFactory {
                         statistics, backups, webhooks, alerts, transfers.jobs(),
                         cluster::jobs,
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
-                        namespace -> pairs.find(namespace).flatMap(SitePair::lag), directory.namespaces(), directory.levels(), clock)).withGroups(directory.groups(), cluster.conscience()::reaches));
+                        namespace -> pairs.find(namespace).flatMap(SitePair::lag), directory.namespaces(),
+                        directory.levels(), clock)).withGroups(directory.groups(), cluster.conscience()::reaches));
     }
 
     @Singleton
@@ -75,7 +76,8 @@ final class MetricsFactory {
     Statistics statistics(ClusterMembership membership, ClusterView view, TierStatistics census, PriceCatalog prices,
             SitePairs pairs) {
         return shutdown.add("statistics", new Statistics(directory.texts(), directory::leads,
-                () -> membership.routes().collect(TRAFFIC, ""), view, census, prices, pairs.of(NamespaceName.DEFAULT)::lag, configuration.rpo(), clock));
+                () -> membership.routes().collect(TRAFFIC, ""), view, census, prices,
+                pairs.of(NamespaceName.DEFAULT)::lag, configuration.rpo(), clock));
     }
 
     private Map<String, Path> certificates() {

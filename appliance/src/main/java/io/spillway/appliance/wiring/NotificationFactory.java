@@ -26,10 +26,12 @@ import jakarta.inject.Singleton;
 @Factory
 final class NotificationFactory {
     @Singleton
-    Webhooks webhooks(SealedWebhooks records, ClusterNode cluster, ClusterMembership membership, AlarmBook alarms, Configuration configuration,
+    Webhooks webhooks(SealedWebhooks records, ClusterNode cluster, ClusterMembership membership, AlarmBook alarms,
+            Configuration configuration,
             Clock clock, ShutdownStack shutdown) {
         return shutdown.add("webhooks",
-                new Webhooks(records, cluster.directory(), alarms, configuration.s3().region(), membership.peers(), clock));
+                new Webhooks(records, cluster.directory(), alarms, configuration.s3().region(), membership.peers(),
+                        clock));
     }
 
     @Singleton

@@ -17,7 +17,8 @@ import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.target.TargetRequest;
 
 /** What the other site of a pair has to do with the targets here. */
-public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, AccountKeys accountKeys, RemoteChunks chunks,
+public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, AccountKeys accountKeys,
+        RemoteChunks chunks,
         TieringEngine engine) implements LocalTargets {
     @Override
     public void lookAgain() {
@@ -26,12 +27,14 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
 
     @Override
     public Map<String, String> fingerprints() {
-        return records.list().stream().filter(record -> namespace.contains(record.name())).collect(Collectors.toMap(TargetRecord::name, TargetRecord::fingerprint));
+        return records.list().stream().filter(record -> namespace.contains(record.name()))
+                .collect(Collectors.toMap(TargetRecord::name, TargetRecord::fingerprint));
     }
 
     @Override
     public List<String> readOnly() {
-        return records.list().stream().filter(record -> namespace.contains(record.name())).filter(record -> TargetRequest.isReadOnly(record.settings()))
+        return records.list().stream().filter(record -> namespace.contains(record.name()))
+                .filter(record -> TargetRequest.isReadOnly(record.settings()))
                 .map(TargetRecord::name).toList();
     }
 

@@ -54,7 +54,8 @@ final class ReplicationFactory {
     }
 
     @Singleton
-    SitePairs sitePairs(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities, SealedFunctions functions,
+    SitePairs sitePairs(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities,
+            SealedFunctions functions,
             TargetRecords targets, AccountKeys accountKeys, TieringEngine engine,
             PolicyRegistry policies,
             AlarmBook alarms, ClusterMembership membership, BackReferences above, Configuration configuration) {
@@ -62,7 +63,8 @@ final class ReplicationFactory {
                 namespace -> new SiteContext(cluster, cluster.reader(above.clientReads()), sites.in(namespace), keys,
                         identities, functions,
                         new ReplicatedTargets(namespace, targets, accountKeys, above.backgroundReads(), engine),
-                        identity.cluster(), chosenBy(policies), alarms(namespace, alarms), membership::askForSite, clock,
+                        identity.cluster(), chosenBy(policies), alarms(namespace, alarms), membership::askForSite,
+                        clock,
                         random, configuration.rpo())));
         membership.sitesAnsweredBy(pairs::answerForOther);
         return pairs;

@@ -23,9 +23,11 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine,
 
     @Override
     public Destination destination(AccountName account, String storageClass) {
-        return policies.targetOf(account.namespace(), storageClass).<Destination>map(target -> policies.isOpenTo(account.value(), target)
-                ? new Destination.Open()
-                : new Destination.Closed(target)).orElseGet(Destination.Missing::new);
+        return policies.targetOf(account.namespace(), storageClass)
+                .<Destination>map(target -> policies.isOpenTo(account.value(), target)
+                        ? new Destination.Open()
+                        : new Destination.Closed(target))
+                .orElseGet(Destination.Missing::new);
     }
 
     @Override

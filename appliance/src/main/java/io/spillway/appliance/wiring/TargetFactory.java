@@ -56,15 +56,17 @@ final class TargetFactory {
     }
 
     @Singleton
-    OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys, ClusterMembership membership) {
+    OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys,
+            ClusterMembership membership) {
         var budget = shutdown.add("target budgets", new TargetBudget(directory.texts(), identity.node(), clock));
         membership.onHeartbeat(() -> {
             if (directory.groups().isSpread()) {
                 budget.publish();
             }
         });
-        return shutdown.add("targets", new OpenTargets(membership.peers(), records, providers, identity.cluster(), keys, budget, clock,
-                namespace -> directory.site(namespace).map(site -> site.id().value())));
+        return shutdown.add("targets",
+                new OpenTargets(membership.peers(), records, providers, identity.cluster(), keys, budget, clock,
+                        namespace -> directory.site(namespace).map(site -> site.id().value())));
     }
 
     @Singleton

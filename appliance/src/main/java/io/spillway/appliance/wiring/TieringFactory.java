@@ -75,14 +75,17 @@ final class TieringFactory {
 
     @Singleton
     TieringEngine engine(OpenTargets targets, PolicyRegistry policies, MeteredTransitions transitions,
-            LocalCapacity capacity, SiteCopies copies, BackReferences above, ClusterMembership membership) throws IOException {
+            LocalCapacity capacity, SiteCopies copies, BackReferences above, ClusterMembership membership)
+            throws IOException {
         var ports = new TieringPorts(
                 rows(directory, transitions),
                 new TieringPorts.Store(cluster.reader(above.backgroundReads()), cluster.localChunks(),
                         new LocalPool(capacity::raw, ClusterNode.COLLECT_EVERY), cluster::isInUse),
                 targets, policies, copies,
-                new TieringPorts.Node(identity.cluster(), new LeaderTerm(directory, identity.node(), membership.peers()),
-                        configuration.node().data().resolve(SCRATCH)), rows(directory.led(), directory.led().transitions()));
+                new TieringPorts.Node(identity.cluster(),
+                        new LeaderTerm(directory, identity.node(), membership.peers()),
+                        configuration.node().data().resolve(SCRATCH)),
+                rows(directory.led(), directory.led().transitions()));
         var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
                 new TieringTools(clock, random, Failpoints.NONE)));
         targets.checkKeys(engine.alarmBook());
@@ -90,7 +93,8 @@ final class TieringFactory {
     }
 
     private static TieringPorts.Directory rows(DirectoryEngine view, Transitions transitions) {
-        return new TieringPorts.Directory(transitions, view.candidates(), view.metachunks(), view.garbage(), view.expiry(),
+        return new TieringPorts.Directory(transitions, view.candidates(), view.metachunks(), view.garbage(),
+                view.expiry(),
                 view.remoteObjects(), view.backups(), view.namespaceBackups(), view.texts(), view::time, view.levels());
     }
 

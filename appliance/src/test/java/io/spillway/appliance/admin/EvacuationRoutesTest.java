@@ -102,7 +102,8 @@ class EvacuationRoutesTest {
         film[4000] = 7;
         tier.createBucket("raw");
         tier.put("raw", "film.mov", film);
-        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, POLICY)).policy(),
+        tier.routes().policies().register(
+                ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, POLICY)).policy(),
                 POLICY);
         client.post("/v1/policies/archive/runs", Map.of("at", Instant.now().plus(Duration.ofDays(31)).toString()));
 
@@ -183,7 +184,8 @@ class EvacuationRoutesTest {
     private Instant moveToCold(byte[] film) throws Exception {
         tier.createBucket("raw");
         tier.put("raw", "film.mov", film);
-        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, POLICY)).policy(),
+        tier.routes().policies().register(
+                ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, POLICY)).policy(),
                 POLICY);
         Instant later = Instant.now().plus(Duration.ofDays(31));
         client.post("/v1/policies/archive/runs", Map.of("at", later.toString()));

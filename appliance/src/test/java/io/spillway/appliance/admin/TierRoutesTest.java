@@ -243,7 +243,8 @@ class TierRoutesTest {
         assertThat(priced.total().staying()).hasSize(12);
         assertThat(priced.weeks()).singleElement().satisfies(week -> assertThat(week.week()).isZero());
         assertThat(outlook().rules()).isEmpty();
-        tier.routes().policies().register(((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, all)).policy(), all);
+        tier.routes().policies().register(
+                ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, all)).policy(), all);
         BillAnswer inForce = outlook();
         assertThat(inForce.rules()).singleElement().satisfies(rule -> assertThat(rule.objects()).isOne());
         assertThat(inForce.weeks()).as("one upload is no trend")

@@ -326,6 +326,7 @@ class BucketLifecyclesTest {
                 applies: { account: default, containers: [%1$s] }
                 rules: [{ name: all, when: 'true', then: { hold: {} } }]
                 """.formatted(bucket);
-        tier().policies().register(((CheckResult.Accepted) tier().policies().check(NamespaceName.DEFAULT, text)).policy(), text);
+        tier().policies()
+                .register(((CheckResult.Accepted) tier().policies().check(NamespaceName.DEFAULT, text)).policy(), text);
     }
 }

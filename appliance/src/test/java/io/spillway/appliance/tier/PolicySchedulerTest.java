@@ -99,7 +99,8 @@ class PolicySchedulerTest {
                     applies: { account: default, containers: ["raw-*"] }
                     rules: [{ name: all, when: object.age > days(1), then: { hold: {} } }]
                     """;
-            tier.policies().register(((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy(), text);
+            tier.policies().register(
+                    ((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy(), text);
             tier.runs().start();
             assertThat(held.await(30, TimeUnit.SECONDS)).isTrue();
             PolicyRunRecord run = tier.runs().ask("fine", Optional.empty()).run();
@@ -126,7 +127,8 @@ class PolicySchedulerTest {
                         applies: { account: default, containers: ["%s-*"] }
                         rules: [{ name: all, when: object.age > days(1), then: { hold: {} } }]
                         """.formatted(name, name);
-                tier.policies().register(((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy(), text);
+                tier.policies().register(
+                        ((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy(), text);
             }
             var records = (PolicyRecords) Proxy.newProxyInstance(PolicyRecords.class.getClassLoader(),
                     new Class<?>[]{PolicyRecords.class}, (_, method, arguments) -> {

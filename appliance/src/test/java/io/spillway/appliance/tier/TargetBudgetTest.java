@@ -205,7 +205,8 @@ class TargetBudgetTest {
                 rules: [{ name: all, when: object.size > 0, then: { tier: cold } }]
                 """;
         if (node.routes().policies().inForce().isEmpty()) {
-            node.routes().policies().register(((CheckResult.Accepted) node.routes().policies().check(NamespaceName.DEFAULT, text)).policy(),
+            node.routes().policies().register(
+                    ((CheckResult.Accepted) node.routes().policies().check(NamespaceName.DEFAULT, text)).policy(),
                     text);
         }
         node.routes().runs().ask("all", Optional.empty());

@@ -167,7 +167,8 @@ public final class TierOnDisk implements AutoCloseable {
                                 TieringFactory.class,
                                 PolicyFactory.class, NotificationFactory.class, TransferFactory.class)));
         var membership = parts.add("membership",
-                new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), false, MasterKeySource.LOCAL, random,
+                new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), false, MasterKeySource.LOCAL,
+                        random,
                         clock));
         List.of(configuration, identity, clock, random, parts, membership, SiteCopies.NONE, MasterKeySource.LOCAL)
                 .forEach(beans::registerSingleton);
@@ -256,7 +257,8 @@ public final class TierOnDisk implements AutoCloseable {
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
                 routes.webhooks(), routes.alerts(), routes.transfers().jobs(), Map::of,
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
-                () -> Map.of("requests", 0L), _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0)), cluster.directory().namespaces(),
+                () -> Map.of("requests", 0L), _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0)),
+                cluster.directory().namespaces(),
                 cluster.directory().levels(),
                 Clock.systemUTC())).withGroups(cluster.directory().groups(), cluster.conscience()::reaches);
     }

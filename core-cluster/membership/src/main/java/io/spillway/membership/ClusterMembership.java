@@ -99,7 +99,8 @@ public final class ClusterMembership implements AutoCloseable {
     private long round;
 
     /** @param configured where others reach this node, if the configuration says so */
-    public ClusterMembership(Path data, NodeIdentity identity, Optional<NodeAddress> configured, boolean storageOnly, MasterKeySource masterKeys, SecureRandom random,
+    public ClusterMembership(Path data, NodeIdentity identity, Optional<NodeAddress> configured, boolean storageOnly,
+            MasterKeySource masterKeys, SecureRandom random,
             Clock clock) throws IOException {
         this.data = data;
         this.identity = identity;
@@ -160,8 +161,9 @@ public final class ClusterMembership implements AutoCloseable {
 
     /** How this node takes part in the directory; empty if it is alone. */
     public Optional<GroupMember> member() {
-        return membership.map(known -> new GroupMember(known.name().isEmpty() ? identity.node().toString() : known.name(),
-                known.address(), certificates(), storageOnly));
+        return membership
+                .map(known -> new GroupMember(known.name().isEmpty() ? identity.node().toString() : known.name(),
+                        known.address(), certificates(), storageOnly));
     }
 
     private GroupMember member(NodeAddress address) {
@@ -175,7 +177,8 @@ public final class ClusterMembership implements AutoCloseable {
         }
         if (membership.isPresent() && !membership.get().joining().isEmpty() && !Files.exists(directory)) {
             LOG.info("copying the metadata of the cluster");
-            DirectoryEngine.prepareJoin(directory, member().orElseThrow(), membership.get().joining(), membership.get().replaced());
+            DirectoryEngine.prepareJoin(directory, member().orElseThrow(), membership.get().joining(),
+                    membership.get().replaced());
         }
     }
 
@@ -303,7 +306,8 @@ public final class ClusterMembership implements AutoCloseable {
                     + e.getMessage() + "); name another address with --address HOST:PORT, whose next port is free too");
         }
         if (storageOnly) {
-            throw new IllegalArgumentException("the first node of a cluster must hold metadata; restart it with cluster.role=auto");
+            throw new IllegalArgumentException(
+                    "the first node of a cluster must hold metadata; restart it with cluster.role=auto");
         }
         certificates = NodeCertificates.found(MemberFile.certificates(data), identity.cluster(), identity.node(),
                 address.host());

@@ -20,7 +20,6 @@ import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.engine.Groups;
 import io.spillway.cluster.directory.topology.GroupMap;
 
-
 /** Divides background work by the leaders of the metadata groups. */
 record GroupPeers(ClusterMembership membership) implements Peers {
     /** Scanning or backing up a large bucket takes hours. */

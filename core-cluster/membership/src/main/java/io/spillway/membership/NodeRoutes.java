@@ -39,7 +39,8 @@ public final class NodeRoutes {
     }
 
     public void registerText(String route, UnaryOperator<String> handler) {
-        register(route, query -> handler.apply(new String(query, StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8));
+        register(route,
+                query -> handler.apply(new String(query, StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8));
     }
 
     void serve(NodeCall call, NodeCall.Service otherwise) throws IOException {
@@ -51,14 +52,16 @@ public final class NodeRoutes {
         try {
             call.answer(200, handler.apply(ClusterMembership.body(call)));
         } catch (UncheckedIOException e) {
-            throw new RefusedCall(RefusedCall.FAILED, String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
+            throw new RefusedCall(RefusedCall.FAILED,
+                    String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
         }
     }
 
     /** A node that is starting, or whose release lacks the route, refuses the call. */
     public byte[] call(NodeId node, String route, byte[] request, Duration timeout) throws IOException {
         NodeAddress address = membership.cluster().directory().members().stream()
-                .filter(member -> GroupMember.nodeOf(member.name()).equals(node)).map(GroupMember::addressOf).findFirst()
+                .filter(member -> GroupMember.nodeOf(member.name()).equals(node)).map(GroupMember::addressOf)
+                .findFirst()
                 .orElseThrow(() -> new IOException("node " + node + " has left the cluster"));
         return membership.client(address).call("POST", route, request, timeout);
     }
@@ -73,7 +76,8 @@ public final class NodeRoutes {
 
     <T> List<T> askOthers(Peers.Call<NodeId, T> call) {
         return membership.cluster().directory().members().stream().map(member -> GroupMember.nodeOf(member.name()))
-                .filter(node -> !node.equals(membership.self())).gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, node -> {
+                .filter(node -> !node.equals(membership.self()))
+                .gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, node -> {
                     try {
                         return Optional.of(call.on(node));
                     } catch (IOException | UncheckedIOException e) {

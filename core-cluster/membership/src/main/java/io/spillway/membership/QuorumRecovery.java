@@ -52,8 +52,9 @@ public final class QuorumRecovery {
                         + " is not a member of a cluster; start it with spillway serve, or name a member's data directory"));
         this.quorum = new ForcedQuorum(directory, clock);
         if (quorum.isSpread() && !Files.exists(directory)) {
-            throw new IOException("this node is not a member of the root group; run the command on a node that has the folder \""
-                    + directory.getFileName() + "\". If none is left, run: spillway restore");
+            throw new IOException(
+                    "this node is not a member of the root group; run the command on a node that has the folder \""
+                            + directory.getFileName() + "\". If none is left, run: spillway restore");
         }
     }
 

@@ -48,7 +48,8 @@ public class NodePages {
     HttpResponse<String> nodes(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         ClusterAnswer cluster = visit.call(ClusterCalls.nodes());
-        Nodes nodes = new Nodes(cluster, cluster.tolerance() == null ? Optional.empty() : Optional.of(visit.call(ClusterCalls.groups())),
+        Nodes nodes = new Nodes(cluster,
+                cluster.tolerance() == null ? Optional.empty() : Optional.of(visit.call(ClusterCalls.groups())),
                 visit.call(ClusterCalls.services()), List.of(visit.call(ClusterCalls.jobs())),
                 visit.call(ClusterCalls.upgradeStatus()),
                 Optional.ofNullable(visit.call(ClusterCalls.status()).redundancy()));
@@ -111,7 +112,8 @@ public class NodePages {
     }
 
     /** What the page says. */
-    public record Nodes(ClusterAnswer cluster, Optional<GroupsAnswer> groups, ServicesAnswer services, List<JobAnswer> jobs, UpgradeAnswer upgrade,
+    public record Nodes(ClusterAnswer cluster, Optional<GroupsAnswer> groups, ServicesAnswer services,
+            List<JobAnswer> jobs, UpgradeAnswer upgrade,
             Optional<RedundancyAnswer> redundancy) {
 
         /** What the loss of more nodes would mean. */
@@ -156,7 +158,8 @@ public class NodePages {
         public String without(NodeService node) {
             int left = services.nodes().size() - 1;
             if (groups.isPresent() && left >= 3) {
-                return "The cluster then has " + Words.count(left, "node") + ", which take over this one's metadata groups.";
+                return "The cluster then has " + Words.count(left, "node")
+                        + ", which take over this one's metadata groups.";
             }
             long spare = online() - (isOnline(node) ? 1 : 0) - (left / 2 + 1);
             return "The cluster then has " + Words.count(left, "node")

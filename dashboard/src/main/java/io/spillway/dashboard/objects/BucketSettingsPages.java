@@ -135,7 +135,8 @@ public class BucketSettingsPages {
     HttpResponse<String> startReplication(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         SiteAnswer site = PageAccess.visit(request).call(SiteCalls.replicate(Map.of("add", List.of(bucket))));
-        if (site.buckets().stream().noneMatch(replicated -> NamespaceName.local(replicated.name()).equals(NamespaceName.local(bucket)))) {
+        if (site.buckets().stream()
+                .noneMatch(replicated -> NamespaceName.local(replicated.name()).equals(NamespaceName.local(bucket)))) {
             throw new RefusedException(
                     "Replication of this bucket was ended. Resuming deletes from the secondary what this site no longer has; to do so, run: spillway site replicate --again "
                             + bucket,

@@ -38,7 +38,8 @@ public record Destination(Optional<PolicyAnswer> policy, String account, List<St
         for (Bucket one : existingBuckets(visit)) {
             if (bucket.isEmpty() || bucket.equals(NamespaceName.local(one.bucket()))) {
                 policies.stream().filter(policy -> governs(policy, one)).findFirst().ifPresentOrElse(governing::add,
-                        () -> ungoverned.computeIfAbsent(one.account(), _ -> new ArrayList<>()).add(NamespaceName.local(one.bucket())));
+                        () -> ungoverned.computeIfAbsent(one.account(), _ -> new ArrayList<>())
+                                .add(NamespaceName.local(one.bucket())));
             }
         }
         if (governing.isEmpty() && ungoverned.isEmpty()) {

@@ -73,7 +73,8 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
         Destination chosen = all.stream().filter(one -> one.id().equals(into)).findFirst().orElse(all.getFirst());
         List<Destination> others = all.stream().filter(one -> !one.equals(chosen)).toList();
         if (chosen.policy().isEmpty()) {
-            return new Draft(Optional.empty(), rule.asPolicy(unusedName(policies), NamespaceName.local(chosen.account()), chosen.buckets()),
+            return new Draft(Optional.empty(),
+                    rule.asPolicy(unusedName(policies), NamespaceName.local(chosen.account()), chosen.buckets()),
                     "", others);
         }
         String active = chosen.policy().get().text();

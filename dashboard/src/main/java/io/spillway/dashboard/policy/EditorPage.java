@@ -65,7 +65,8 @@ public class EditorPage {
         List<TargetAnswer> writable = Stream.of(visit.call(TargetCalls.list()))
                 .filter(target -> !target.state().equals("read only")).toList();
         List<String> targets = writable.stream()
-                .sorted(Comparator.comparing(target -> !target.state().equals("in service"))).map(TargetAnswer::name).map(NamespaceName::local)
+                .sorted(Comparator.comparing(target -> !target.state().equals("in service"))).map(TargetAnswer::name)
+                .map(NamespaceName::local)
                 .toList();
         List<String> words = Stream.concat(targets.stream(), Stream.of(visit.call(PolicyCalls.keywords()))).toList();
         Draft draft = policy == null

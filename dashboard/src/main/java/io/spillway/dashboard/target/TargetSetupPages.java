@@ -1,6 +1,5 @@
 package io.spillway.dashboard.target;
 
-import io.spillway.cluster.api.name.NamespaceName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +31,7 @@ import io.spillway.admin.RecoveryAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.TargetCalls;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 /** Adds targets, replaces their credentials and confirms the recovery key. No response contains credentials. */
@@ -53,7 +53,8 @@ public class TargetSetupPages {
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         String name = form.getOrDefault("name", "").strip();
-        if (Stream.of(visit.call(TargetCalls.list())).anyMatch(target -> NamespaceName.local(target.name()).equals(NamespaceName.local(name)))) {
+        if (Stream.of(visit.call(TargetCalls.list()))
+                .anyMatch(target -> NamespaceName.local(target.name()).equals(NamespaceName.local(name)))) {
             // The API would change that target's settings.
             throw new RefusedException("target " + name + " already exists; choose another name",
                     HttpStatus.CONFLICT.getCode());

@@ -147,7 +147,8 @@ final class HostCalls implements Scheduler.Host {
     private Stream<Form> usage(YearMonth month) throws ObjectStoreException {
         AccountName viewer = run.function.id().account();
         return usage.of(month).stream()
-                .filter(line -> viewer.equals(line.account().namespace().account(AccountName.DEFAULT.value())) || viewer.equals(line.account()))
+                .filter(line -> viewer.equals(line.account().namespace().account(AccountName.DEFAULT.value()))
+                        || viewer.equals(line.account()))
                 .map(line -> new Form().with("account", line.account()).with("place", line.place())
                         .with("policy", line.policy())
                         .with("bytes", line.bytes()).with("byte-months", Math.round(line.byteMonths()))

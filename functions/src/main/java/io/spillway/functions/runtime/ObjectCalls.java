@@ -85,7 +85,8 @@ final class ObjectCalls {
             keys.add("s3:prefix", request.prefix());
             keys.add("s3:max-keys", MAX_PAGE);
         });
-        return store.list(context, run.function.id().account().namespace().bucket(args.require("bucket")), request).objects().stream()
+        return store.list(context, run.function.id().account().namespace().bucket(args.require("bucket")), request)
+                .objects().stream()
                 .map(ObjectCalls::summary);
     }
 

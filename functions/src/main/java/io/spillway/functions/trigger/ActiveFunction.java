@@ -103,7 +103,8 @@ public final class ActiveFunction {
     }
 
     /** Makes followers and tasks match a version. A secondary site follows too, so that a promotion misses no write. */
-    void reconcile(Deployment function, List<Trigger> triggers, boolean primary, boolean root) throws ObjectStoreException {
+    void reconcile(Deployment function, List<Trigger> triggers, boolean primary, boolean root)
+            throws ObjectStoreException {
         delivery.use(function, triggers);
         if (!root) {
             return;
@@ -144,7 +145,8 @@ public final class ActiveFunction {
             if (bucket.isEmpty()) {
                 leave(ports, id, ref);
             } else {
-                tasks.start(prefix + FOLLOWERS + ref, primary ? () -> subscribe(bucket.get()) : () -> standBy(bucket.get()));
+                tasks.start(prefix + FOLLOWERS + ref,
+                        primary ? () -> subscribe(bucket.get()) : () -> standBy(bucket.get()));
             }
         }
     }
@@ -186,7 +188,8 @@ public final class ActiveFunction {
                 var subscription = new Subscription(ports.log(), follower(id), bucket, delivery, window);
                 subscriptions.put(bucket.ref(), subscription);
                 subscription.run();
-                if (ports.site().peers().isSpread() && ports.log().read(follower(id), bucket.ref(), 1) instanceof Feed.Stranger) {
+                if (ports.site().peers().isSpread()
+                        && ports.log().read(follower(id), bucket.ref(), 1) instanceof Feed.Stranger) {
                     // The root's leader is just adding or removing the follower.
                     return;
                 }

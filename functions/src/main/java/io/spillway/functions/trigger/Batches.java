@@ -73,7 +73,8 @@ public final class Batches {
         requireCapacity();
         String[] parts = path.split("/", 2);
         AccountName account = delivery.function().id().account();
-        TriggerSite.Bucket bucket = Optional.of(parts[0]).filter(ContainerName::isLegal).map(account.namespace()::bucket)
+        TriggerSite.Bucket bucket = Optional.of(parts[0]).filter(ContainerName::isLegal)
+                .map(account.namespace()::bucket)
                 .flatMap(site::bucket)
                 .filter(found -> found.account().equals(account)).orElseThrow(() -> new FunctionException(
                         "account " + account + " has no bucket \"" + parts[0]

@@ -49,7 +49,8 @@ public final class DeadLetters {
 
     /** The leaders of other groups add letters too. */
     synchronized void reload() {
-        Set<String> stored = texts.all(prefix).keySet().stream().map(name -> name.substring(prefix.length())).collect(Collectors.toSet());
+        Set<String> stored = texts.all(prefix).keySet().stream().map(name -> name.substring(prefix.length()))
+                .collect(Collectors.toSet());
         ids.retainAll(stored);
         ids.addAll(stored);
     }

@@ -100,7 +100,8 @@ public final class Dispatcher {
 
     private Optional<Result> invokeOn(NodeId node, Deployment function, FunctionEvent event)
             throws InterruptedException {
-        byte[] request = encode(new Request(function.id().toString(), function.version(), function.sha256(), event, site.leaderOf(event.bucket())));
+        byte[] request = encode(new Request(function.id().toString(), function.version(), function.sha256(), event,
+                site.leaderOf(event.bucket())));
         Optional<Result> result = callWhile(() -> nodes.scores().containsKey(node),
                 () -> decode(nodes.call(node, request, function.limits().timeout().plus(QUEUEING)), Result.class))
                 .filter(answer -> answer.status != Status.DEFERRED);
@@ -127,7 +128,9 @@ public final class Dispatcher {
         Result result = new Result(Status.DEFERRED, "this node cannot run the function now");
         try {
             if (function.isPresent()) {
-                result = callWhile(() -> site.term() == term && site.leaderOf(request.event.bucket()).equals(request.leader), () -> invokeHere(function.get(), request.event))
+                result = callWhile(
+                        () -> site.term() == term && site.leaderOf(request.event.bucket()).equals(request.leader),
+                        () -> invokeHere(function.get(), request.event))
                         .orElse(result);
             }
         } catch (InterruptedException _) {

@@ -160,9 +160,12 @@ public final class FunctionTriggers implements AutoCloseable {
 
     private void refresh() {
         if (ports.site.peers().isSpread()) {
-            List<Map<String, Subscription.Backlog>> nodes = isRoot() ? others.atOthers(TriggerCalls::backlogs) : List.of();
-            active.forEach((id, function) -> function.refresh(nodes.stream().flatMap(node -> Stream.ofNullable(node.get(id.toString())))
-                    .reduce(Subscription.Backlog.NONE, Subscription.Backlog::plus)));
+            List<Map<String, Subscription.Backlog>> nodes = isRoot()
+                    ? others.atOthers(TriggerCalls::backlogs)
+                    : List.of();
+            active.forEach((id, function) -> function
+                    .refresh(nodes.stream().flatMap(node -> Stream.ofNullable(node.get(id.toString())))
+                            .reduce(Subscription.Backlog.NONE, Subscription.Backlog::plus)));
         }
     }
 
@@ -245,7 +248,8 @@ public final class FunctionTriggers implements AutoCloseable {
         var wanted = new Wanted(function,
                 ActiveFunction.buckets(function.triggers()).stream().map(ports.site::bucket).toList());
         boolean primary = role.orElseThrow().isPrimary(function.id());
-        ActiveFunction running = active.computeIfAbsent(function.id(), _ -> new ActiveFunction(function, ports, () -> window));
+        ActiveFunction running = active.computeIfAbsent(function.id(),
+                _ -> new ActiveFunction(function, ports, () -> window));
         boolean changed = !wanted.equals(reconciled.get(function.id()));
         List<Trigger> triggers = changed ? deployments.declaredTriggers(function) : List.of();
         try {

@@ -9,8 +9,8 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.functions.api.FunctionId;
 import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.functions.api.FunctionId;
 
 /** What triggers need to know about this site's metadata. */
 public interface TriggerSite {

@@ -97,7 +97,9 @@ final class StsCall {
         authoriser.set("sts:RoleSessionName", name);
         AccountEntities account = store.account(new AccountName(ROLE_ARN.matcher(arn).replaceFirst("$1")));
         return new Target(account,
-                account.byArn(EntityKind.ROLE, arn).filter(_ -> visible.test(account.name())).orElseThrow(() -> authoriser.untrusted(who, arn)), name);
+                account.byArn(EntityKind.ROLE, arn).filter(_ -> visible.test(account.name()))
+                        .orElseThrow(() -> authoriser.untrusted(who, arn)),
+                name);
     }
 
     private Instant end(Target target) throws IamException {

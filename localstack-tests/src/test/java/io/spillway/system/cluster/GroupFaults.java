@@ -39,7 +39,9 @@ final class GroupFaults {
     private final Set<String> homes = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
-    private enum Fault { KILL_ROOT_LEADER, KILL_TWO, FREEZE, ISOLATE, SPLIT, POWER_CUT }
+    private enum Fault {
+        KILL_ROOT_LEADER, KILL_TWO, FREEZE, ISOLATE, SPLIT, POWER_CUT
+    }
 
     private GroupFaults(Nodes nodes, LoopDisk disk, Random random) {
         this.nodes = nodes;
@@ -79,7 +81,8 @@ final class GroupFaults {
 
     private void awaitHealth() throws IOException {
         Poll.awaitThat("healthy groups", TIMEOUT, () -> pause(500)
-                && nodes.spillway(0, "cluster", "groups").lines().filter(line -> line.contains("healthy")).count() == NODES + 1);
+                && nodes.spillway(0, "cluster", "groups").lines().filter(line -> line.contains("healthy"))
+                        .count() == NODES + 1);
     }
 
     private static boolean pause(long millis) {
@@ -120,7 +123,8 @@ final class GroupFaults {
             task.get();
         }
         Poll.awaitThat("the last moves", TIMEOUT,
-                () -> pause(500) && nodes.spillway(0, "cluster", "groups", "--json").matches("(?s).*\"pendingMoves\" ?: ?0.*"));
+                () -> pause(500)
+                        && nodes.spillway(0, "cluster", "groups", "--json").matches("(?s).*\"pendingMoves\" ?: ?0.*"));
         assertThat(homes).as("groups in which buckets were seen").hasSizeGreaterThan(2 * BUCKETS.size());
         for (String bucket : BUCKETS) {
             try (Bucket client = nodes.withoutRetries(random.nextInt(NODES), bucket)) {
@@ -139,15 +143,18 @@ final class GroupFaults {
 
     private void keepMoving(Random own) {
         while (!stopped && pause(1500)) {
-            String said = nodes.spillway(own.nextInt(NODES), "cluster", "move", BUCKETS.get(own.nextInt(BUCKETS.size())), "--to",
+            String said = nodes.spillway(own.nextInt(NODES), "cluster", "move",
+                    BUCKETS.get(own.nextInt(BUCKETS.size())), "--to",
                     Integer.toString(1 + own.nextInt(NODES)));
-            Pattern.compile("bucket \\w+ is in group \\d+").matcher(said).results().forEach(home -> homes.add(home.group()));
+            Pattern.compile("bucket \\w+ is in group \\d+").matcher(said).results()
+                    .forEach(home -> homes.add(home.group()));
         }
     }
 
     private void awaitWrites() throws IOException {
         long since = history.now();
-        Poll.awaitThat("writes to all buckets", TIMEOUT, () -> pause(200) && history.bucketsWrittenSince(since) == BUCKETS.size());
+        Poll.awaitThat("writes to all buckets", TIMEOUT,
+                () -> pause(200) && history.bucketsWrittenSince(since) == BUCKETS.size());
     }
 
     private void inject(Fault fault) throws Exception {
@@ -155,7 +162,9 @@ final class GroupFaults {
         Collections.shuffle(order, random);
         switch (fault) {
             case KILL_ROOT_LEADER -> {
-                int leader = Poll.until(TIMEOUT, () -> Optional.of(nodes.leader(0)).filter(node -> node >= 0), () -> true).orElseThrow();
+                int leader = Poll
+                        .until(TIMEOUT, () -> Optional.of(nodes.leader(0)).filter(node -> node >= 0), () -> true)
+                        .orElseThrow();
                 nodes.node(leader).kill();
                 awaitWrites();
                 nodes.restart(leader);

@@ -20,8 +20,10 @@ class GroupFaultsIT {
 
     @Test
     void historiesAreLinearizableThroughKillsPartitionsAndPowerCuts() throws Exception {
-        assertThat(check(Files.writeString(folder.resolve("stale"), "k write 1 0 1\nk read - 2 3\n"))).contains("Illegal");
-        OneWayCutIT.runIsolated(GroupFaults.class, folder, Rounds.of("groups", 1), Long.toString(Rounds.seed("groups")));
+        assertThat(check(Files.writeString(folder.resolve("stale"), "k write 1 0 1\nk read - 2 3\n")))
+                .contains("Illegal");
+        OneWayCutIT.runIsolated(GroupFaults.class, folder, Rounds.of("groups", 1),
+                Long.toString(Rounds.seed("groups")));
         assertThat(check(folder.resolve("nodes").resolve("history"))).containsPattern("linearizable keys: \\d{2,}");
     }
 

@@ -74,7 +74,8 @@ final class History {
         long called = now();
         try {
             Optional<byte[]> body = client.read(key);
-            String value = body.map(bytes -> new String(bytes, StandardCharsets.US_ASCII).split(" ", 2)[0]).orElse(ABSENT);
+            String value = body.map(bytes -> new String(bytes, StandardCharsets.US_ASCII).split(" ", 2)[0])
+                    .orElse(ABSENT);
             if (body.isPresent() && !(value.matches("\\d+") && Arrays.equals(body.get(), body(value)))) {
                 wrongAnswers.add(bucket + "/" + key + " has wrong bytes");
             }
@@ -92,12 +93,14 @@ final class History {
     }
 
     long bucketsWrittenSince(long time) {
-        return accesses.stream().filter(access -> access.called > time && access.answered() && access.kind.equals("write"))
+        return accesses.stream()
+                .filter(access -> access.called > time && access.answered() && access.kind.equals("write"))
                 .map(Access::bucket).distinct().count();
     }
 
     void readAll(Bucket client, String bucket) throws IOException {
-        for (String key : accesses.stream().filter(access -> access.bucket.equals(bucket)).map(Access::key).distinct().toList()) {
+        for (String key : accesses.stream().filter(access -> access.bucket.equals(bucket)).map(Access::key).distinct()
+                .toList()) {
             Poll.awaitThat("a read of " + bucket + "/" + key, Duration.ofMinutes(1), () -> read(client, bucket, key));
         }
     }
@@ -106,8 +109,11 @@ final class History {
     void write(Path file) throws IOException {
         assertThat(wrongAnswers).isEmpty();
         Set<String> seen = accesses.stream().filter(Access::answered).map(Access::value).collect(Collectors.toSet());
-        Files.write(file, accesses.stream().filter(access -> seen.contains(access.value)).map(access -> "%s/%s %s %s %d %d"
-                .formatted(access.bucket, access.key, access.kind, access.value, access.called, access.returned)).toList());
+        Files.write(file,
+                accesses.stream().filter(access -> seen.contains(access.value)).map(access -> "%s/%s %s %s %d %d"
+                        .formatted(access.bucket, access.key, access.kind, access.value, access.called,
+                                access.returned))
+                        .toList());
         System.out.println(accesses.stream().filter(Access::answered).count() + " requests were answered");
     }
 }

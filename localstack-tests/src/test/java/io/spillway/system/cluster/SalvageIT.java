@@ -43,14 +43,16 @@ class SalvageIT {
         bucket.put(prefix + "-copies", body(prefix + "-copies", 20_000));
         bucket.put(prefix + "-coded", body(prefix + "-coded", 2_700_001));
         byte[] parts = body(prefix + "-parts", PART + 600_000);
-        bucket.putInParts(prefix + "-parts", List.of(Arrays.copyOf(parts, PART), Arrays.copyOfRange(parts, PART, parts.length)));
+        bucket.putInParts(prefix + "-parts",
+                List.of(Arrays.copyOf(parts, PART), Arrays.copyOfRange(parts, PART, parts.length)));
     }
 
     /** Repeats the command while the cluster settles. */
     private static void await(Nodes nodes, String expected, Object... words) throws Exception {
         List<CommandProcess> runs = new ArrayList<>();
         Poll.until(Duration.ofMinutes(1), () -> {
-            runs.add(CommandProcess.within(Stream.concat(Stream.of(words), Stream.of("--data", nodes.data(1))).toArray()));
+            runs.add(CommandProcess
+                    .within(Stream.concat(Stream.of(words), Stream.of("--data", nodes.data(1))).toArray()));
             return Optional.of(runs.getLast()).filter(run -> run.out().replaceAll("\\s+", " ").contains(expected));
         }, () -> true);
         assertThat(runs.getLast().out()).as("%s", runs.getLast()).containsIgnoringWhitespaces(expected);
@@ -58,7 +60,8 @@ class SalvageIT {
 
     @Test
     void everyObjectWithChunksComesBack() throws Exception {
-        try (Nodes nodes = Nodes.start(folder, NODES, "storage-policies.coded=erasure(2+1)", "storage-policy.default=coded",
+        try (Nodes nodes = Nodes.start(folder, NODES, "storage-policies.coded=erasure(2+1)",
+                "storage-policy.default=coded",
                 "encryption.always=yes");
                 Bucket lost = nodes.bucket(0, "photos");
                 Bucket salvaged = nodes.bucket(3, "photos-salvaged")) {

@@ -24,7 +24,8 @@ class SilentNodeIT {
             assertThat(nodes.chunks(0)).isNotEmpty();
             nodes.node(2).freeze();
             keys.forEach(bucket::delete);
-            Poll.awaitThat("the removal of the chunks", Duration.ofMinutes(2), () -> nodes.chunks(0).isEmpty() && nodes.chunks(1).isEmpty());
+            Poll.awaitThat("the removal of the chunks", Duration.ofMinutes(2),
+                    () -> nodes.chunks(0).isEmpty() && nodes.chunks(1).isEmpty());
         }
     }
 }

@@ -58,12 +58,13 @@ class WorkOfManyGroupsIT {
 
     @Test
     void eachLeaderWorksForItsBuckets() throws Exception {
-        HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", call -> {
-            JsonNode s3 = JSON.readTree(call.getRequestBody()).findPath("s3");
-            events.add(s3.at("/bucket/name").asText() + "/" + s3.at("/object/key").asText());
-            call.sendResponseHeaders(webhookStatus, -1);
-            call.close();
-        });
+        HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/",
+                call -> {
+                    JsonNode s3 = JSON.readTree(call.getRequestBody()).findPath("s3");
+                    events.add(s3.at("/bucket/name").asText() + "/" + s3.at("/object/key").asText());
+                    call.sendResponseHeaders(webhookStatus, -1);
+                    call.close();
+                });
         webhook.start();
         try (Nodes started = Nodes.start(folder, GROUPS, "tier.release-grace=1s", "tier.interval=1s")) {
             nodes = started;
@@ -91,11 +92,13 @@ class WorkOfManyGroupsIT {
                 s3.createBucket(request -> request.bucket(bucket));
                 ask("cluster", "move", bucket, "--to", group, "--wait");
                 s3.putBucketNotificationConfiguration(request -> request.bucket(bucket).notificationConfiguration(
-                        rules -> rules.queueConfigurations(QueueConfiguration.builder().queueArn("arn:spillway:sqs:::hook")
-                                .events(Event.S3_OBJECT_CREATED).build())));
+                        rules -> rules
+                                .queueConfigurations(QueueConfiguration.builder().queueArn("arn:spillway:sqs:::hook")
+                                        .events(Event.S3_OBJECT_CREATED).build())));
             }
         }
-        ask("function", "deploy", "../functions/examples/wasm/tagger.wasm", "--name", "tagger", "--on", "created:raw-1", "--on", "created:raw-2");
+        ask("function", "deploy", "../functions/examples/wasm/tagger.wasm", "--name", "tagger", "--on", "created:raw-1",
+                "--on", "created:raw-2");
         Files.writeString(folder.resolve("recovery-key"), ask("target", "add", "cold", "--type", "directory", "--path",
                 folder.resolve("cold"), "--encryption", "on").get("recoveryKey").asText());
         ask("target", "pace", "cold", "--bandwidth", "2MiB/s");
@@ -122,7 +125,8 @@ class WorkOfManyGroupsIT {
         String root = nodes.address(nodes.leader(STORAGE));
         int group = ask("cluster", "groups").get("groups").valueStream()
                 .filter(each -> each.get("members").valueStream().noneMatch(
-                        member -> member.get("address").asText().equals(root) && member.get("state").asText().equals("leader")))
+                        member -> member.get("address").asText().equals(root)
+                                && member.get("state").asText().equals("leader")))
                 .toList().getLast().get("group").asInt();
         webhookStatus = 500;
         try (Bucket bucket = nodes.bucket(STORAGE, "raw-" + group)) {
@@ -160,10 +164,14 @@ class WorkOfManyGroupsIT {
 
     private void aGroupWithoutAQuorumStopsOnlyItsBuckets() throws Exception {
         write("fourth");
-        List<List<Integer>> members = ask("cluster", "groups").get("groups").valueStream().map(group -> IntStream.range(0, GROUPS)
-                .filter(node -> group.findValuesAsText("address").contains(nodes.address(node))).boxed().toList()).toList();
+        List<List<Integer>> members = ask("cluster", "groups").get("groups").valueStream()
+                .map(group -> IntStream.range(0, GROUPS)
+                        .filter(node -> group.findValuesAsText("address").contains(nodes.address(node))).boxed()
+                        .toList())
+                .toList();
         List<Integer> victims = List.of(members.getFirst().getFirst(),
-                IntStream.range(0, GROUPS).filter(node -> !members.getFirst().contains(node)).findFirst().orElseThrow());
+                IntStream.range(0, GROUPS).filter(node -> !members.getFirst().contains(node)).findFirst()
+                        .orElseThrow());
         long alive = members.stream().skip(1).filter(group -> !group.containsAll(victims)).count();
         assertThat(alive).isBetween(1L, GROUPS - 1L);
         for (int victim : victims) {
@@ -172,13 +180,17 @@ class WorkOfManyGroupsIT {
         Poll.awaitThat("a leader", TIMEOUT, () -> members.getFirst().indexOf(nodes.leader(STORAGE)) > 0);
 
         CommandProcess run = command(nodes.data(STORAGE), "policy", "run", "archive", "--at", later());
-        assertThat(JSON.readTree(run.out()).at("/rules/0/planned").asLong()).as(run.toString()).isEqualTo(alive * OBJECTS);
+        assertThat(JSON.readTree(run.out()).at("/rules/0/planned").asLong()).as(run.toString())
+                .isEqualTo(alive * OBJECTS);
         assertThat(run.out()).contains("was passed over");
         CommandProcess backup = command(nodes.data(STORAGE), "backup", "--to", "cold");
         assertThat(backup.code()).isNotZero();
-        assertThat(JSON.readTree(backup.out()).findValue("failures")).as(backup.toString()).hasSize(GROUPS - (int) alive);
-        assertThat(command(nodes.data(STORAGE), "account", "shred", "default", "--yes").err()).containsIgnoringWhitespaces("has no leader");
-        assertThat(CommandProcess.within("target", "remove", "cold", "--yes", "--data", nodes.data(STORAGE)).err()).containsIgnoringWhitespaces("has no leader");
+        assertThat(JSON.readTree(backup.out()).findValue("failures")).as(backup.toString())
+                .hasSize(GROUPS - (int) alive);
+        assertThat(command(nodes.data(STORAGE), "account", "shred", "default", "--yes").err())
+                .containsIgnoringWhitespaces("has no leader");
+        assertThat(CommandProcess.within("target", "remove", "cold", "--yes", "--data", nodes.data(STORAGE)).err())
+                .containsIgnoringWhitespaces("has no leader");
 
         for (int victim : victims) {
             nodes.restart(victim);
@@ -191,7 +203,8 @@ class WorkOfManyGroupsIT {
     private void aSecondSiteTakesOver() throws Exception {
         Path data = folder.resolve("second");
         try (var second = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
-            ask("site", "add", "b", "--endpoint", second.s3(), "--invitation", askAt(data, "site", "invite").get("token").asText());
+            ask("site", "add", "b", "--endpoint", second.s3(), "--invitation",
+                    askAt(data, "site", "invite").get("token").asText());
             ask("site", "replicate", "--buckets", "*");
             assertThat(ask("site", "verify").get("equal").asBoolean()).isTrue();
             assertThat(askAt(data, "site", "promote", "--yes").get("role").asText()).isEqualTo("WRITES");
@@ -207,8 +220,10 @@ class WorkOfManyGroupsIT {
 
     private void oneNodeRestoresAll() throws Exception {
         Path data = folder.resolve("restored");
-        CommandProcess restore = CommandProcess.run(TIMEOUT, "restore", "--from", "cold", "--type", "directory", "--path",
-                folder.resolve("cold"), "--yes", "--master-key", nodes.data(0).resolve("master.key"), "--recovery-key", folder.resolve("recovery-key"), "--data", data);
+        CommandProcess restore = CommandProcess.run(TIMEOUT, "restore", "--from", "cold", "--type", "directory",
+                "--path",
+                folder.resolve("cold"), "--yes", "--master-key", nodes.data(0).resolve("master.key"), "--recovery-key",
+                folder.resolve("recovery-key"), "--data", data);
         assertThat(restore.code()).as(restore.toString()).isZero();
         try (var restored = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
             compare(restored, data);
@@ -229,7 +244,8 @@ class WorkOfManyGroupsIT {
         Poll.awaitThat("complete groups with balanced leaders", TIMEOUT, () -> {
             List<JsonNode> members = ask("cluster", "groups").get("groups").valueStream().skip(1)
                     .flatMap(group -> group.get("members").valueStream()).toList();
-            return members.size() == 3 * GROUPS && members.stream().allMatch(member -> member.get("state").asText().matches("leader|follower"))
+            return members.size() == 3 * GROUPS
+                    && members.stream().allMatch(member -> member.get("state").asText().matches("leader|follower"))
                     && members.stream().filter(member -> member.get("state").asText().equals("leader"))
                             .map(member -> member.get("node")).distinct().count() == GROUPS;
         });
@@ -276,7 +292,8 @@ class WorkOfManyGroupsIT {
         List<Integer> found = new ArrayList<>();
         for (int node = 0; node <= STORAGE; node++) {
             try (InputStream metrics = nodes.node(node).admin().resolve("/metrics").toURL().openStream()) {
-                if (new String(metrics.readAllBytes(), StandardCharsets.UTF_8).lines().anyMatch(line -> line.matches(counter + ".* [1-9].*"))) {
+                if (new String(metrics.readAllBytes(), StandardCharsets.UTF_8).lines()
+                        .anyMatch(line -> line.matches(counter + ".* [1-9].*"))) {
                     found.add(node);
                 }
             }

@@ -1,6 +1,5 @@
 package io.spillway.system.command;
 
-import org.junit.jupiter.api.Tag;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -166,7 +165,8 @@ class DemoIT {
     void threeNodesGrowToSixAndLoseOne() throws Exception {
         try (Demo demo = Demo.start(folder, "--exit", "--nodes", "6")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
-            assertThat(demo.output()).containsPattern("0 \\(root\\) +0 ").containsPattern("[\\d,]+ objects on five nodes, 0 missing, 0 changed");
+            assertThat(demo.output()).containsPattern("0 \\(root\\) +0 ")
+                    .containsPattern("[\\d,]+ objects on five nodes, 0 missing, 0 changed");
         }
     }
 

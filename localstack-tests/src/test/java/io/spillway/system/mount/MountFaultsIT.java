@@ -190,7 +190,8 @@ class MountFaultsIT extends MountScenario {
                     assertThat(masked.path(name)).hasContent("[redacted] one two");
                     assertThatThrownBy(() -> file.write(UTF_8.encode(" three"))).hasMessageContaining("Input/output");
                 }
-                assertThat(masked.sh("printf ' four' >>" + name + "; cat " + name)).isEqualTo("[redacted] one two four");
+                assertThat(masked.sh("printf ' four' >>" + name + "; cat " + name))
+                        .isEqualTo("[redacted] one two four");
             }
             assertThat(proxy.lose).hasValue(null);
         }

@@ -28,14 +28,16 @@ class NamespaceFailoverIT {
     private Path folder;
 
     private static void pair(CommandLine primary, CommandLine secondary, ApplianceProcess at) throws IOException {
-        primary.done("site add b --endpoint", at.s3(), "--invitation", secondary.json("site invite").get("token").asText());
+        primary.done("site add b --endpoint", at.s3(), "--invitation",
+                secondary.json("site invite").get("token").asText());
     }
 
     private static void awaitObject(Tenant tenant, ApplianceProcess at, String key, String text) throws IOException {
         Poll.awaitThat("object " + key, SOON, () -> tenant.get(at, key).equals(text));
     }
 
-    private static void assertPrimary(Tenant tenant, ApplianceProcess primary, ApplianceProcess secondary, String key) throws IOException {
+    private static void assertPrimary(Tenant tenant, ApplianceProcess primary, ApplianceProcess secondary, String key)
+            throws IOException {
         Poll.awaitThat("a write at the primary", SOON, () -> tenant.put(primary, key, LARGE + tenant.keyId()) == 200);
         awaitObject(tenant, secondary, key, LARGE + tenant.keyId());
         assertThat(tenant.put(secondary, "refused", "")).isEqualTo(403);
@@ -56,7 +58,8 @@ class NamespaceFailoverIT {
             Tenant local = Tenant.create(second.data(), "local", REGION);
             main.createBucket(a, BUCKET);
             lab.createBucket(a, BUCKET);
-            assertThat(main.cli().refused("site add b --endpoint", b.s3(), "--invitation", labThere.json("site invite").get("token").asText()))
+            assertThat(main.cli().refused("site add b --endpoint", b.s3(), "--invitation",
+                    labThere.json("site invite").get("token").asText()))
                     .contains("same namespace");
             pair(lab.cli(), labThere, b);
             assertPrimary(lab, a, b, "paired");
@@ -87,7 +90,8 @@ class NamespaceFailoverIT {
             assertPrimary(lab, b, a, "lost");
             awaitObject(main, b, "alone", "main");
             assertThat(lab.get(b, "alone")).isEqualTo("NoSuchKey");
-            Poll.awaitThat("the divergent write", SOON, () -> labThere.run("site left-behind take photos alone").code() == 0);
+            Poll.awaitThat("the divergent write", SOON,
+                    () -> labThere.run("site left-behind take photos alone").code() == 0);
             awaitObject(lab, a, "alone", "lab");
             assertThat(main.cli().json("site status").get("epoch").asInt()).isOne();
 
@@ -108,7 +112,8 @@ class NamespaceFailoverIT {
         try (var first = ApplianceProcess.start(Launch.on(data)); Nodes nodes = Nodes.start(folder, 3)) {
             int leader = nodes.leader(0);
             int door = (leader + 1) % 3;
-            List.of(data, nodes.data(door)).forEach(site -> CommandLine.of(site).done("namespace create lab --region eu-lab-1"));
+            List.of(data, nodes.data(door))
+                    .forEach(site -> CommandLine.of(site).done("namespace create lab --region eu-lab-1"));
             Tenant lab = Tenant.create(data, "lab", "eu-lab-1");
             lab.createBucket(first, BUCKET);
             CommandLine there = Tenant.cli(nodes.data(door), "lab");

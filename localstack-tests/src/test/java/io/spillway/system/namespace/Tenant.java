@@ -28,12 +28,14 @@ record Tenant(CommandLine cli, String region, String keyId, String secret) {
 
     static Tenant create(Path data, String namespace, String region) throws IOException {
         JsonNode key = cli(data, namespace).json("key create --account research");
-        return new Tenant(cli(data, namespace), region, key.get("accessKeyId").asText(), key.get("secretAccessKey").asText());
+        return new Tenant(cli(data, namespace), region, key.get("accessKeyId").asText(),
+                key.get("secretAccessKey").asText());
     }
 
     S3Client s3(ApplianceProcess node) {
         return S3Client.builder().endpointOverride(node.s3()).region(Region.of(region)).forcePathStyle(true)
-                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(keyId, secret))).build();
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(keyId, secret)))
+                .build();
     }
 
     void createBucket(ApplianceProcess node, String name) {
@@ -46,7 +48,8 @@ record Tenant(CommandLine cli, String region, String keyId, String secret) {
     int put(ApplianceProcess node, String key, String text) {
         try (S3Client s3 = s3(node)) {
             return s3.putObject(put -> put.bucket(BUCKET).key(key)
-                    .serverSideEncryption(key.startsWith("encrypted") ? "AES256" : null), RequestBody.fromString(text)).sdkHttpResponse().statusCode();
+                    .serverSideEncryption(key.startsWith("encrypted") ? "AES256" : null), RequestBody.fromString(text))
+                    .sdkHttpResponse().statusCode();
         } catch (S3Exception e) {
             return e.statusCode();
         }
@@ -63,8 +66,10 @@ record Tenant(CommandLine cli, String region, String keyId, String secret) {
 
     /** Returns the body, followed by the HTTP status. */
     static String curl(Object... arguments) throws IOException {
-        Process curl = new ProcessBuilder(Stream.concat(Stream.of("curl", "-sS", "--noproxy", "*", "-m", "60", "-w", " %{http_code}"),
-                Stream.of(arguments).map(Object::toString)).toList()).redirectErrorStream(true).start();
+        Process curl = new ProcessBuilder(
+                Stream.concat(Stream.of("curl", "-sS", "--noproxy", "*", "-m", "60", "-w", " %{http_code}"),
+                        Stream.of(arguments).map(Object::toString)).toList())
+                .redirectErrorStream(true).start();
         return new String(curl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 }

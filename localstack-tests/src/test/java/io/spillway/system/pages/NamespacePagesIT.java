@@ -20,7 +20,8 @@ class NamespacePagesIT {
     @Test
     void thePagesShowTheSelectedNamespace(@TempDir Path folder) throws Exception {
         Path data = folder.resolve("data");
-        try (var node = ApplianceProcess.start(Launch.on(data).with("buckets=only-main")); Console console = Console.open()) {
+        try (var node = ApplianceProcess.start(Launch.on(data).with("buckets=only-main"));
+                Console console = Console.open()) {
             var page = console.page();
             console.logIn(node);
             console.go("/namespaces");
@@ -32,17 +33,23 @@ class NamespacePagesIT {
             cli.done("key create --account research --namespace lab");
             cli.done("target add cold --namespace lab --type directory --path", folder.resolve("cold"));
             console.go("/objects");
-            page.locator("form:has([name=account])").evaluate("form => { form.bucket.value = 'photos'; form.requestSubmit(); }");
+            page.locator("form:has([name=account])")
+                    .evaluate("form => { form.bucket.value = 'photos'; form.requestSubmit(); }");
             page.waitForURL("**/objects/photos");
-            page.locator("input[type=file]").first().setInputFiles(Files.writeString(folder.resolve("note.txt"), "text"));
+            page.locator("input[type=file]").first()
+                    .setInputFiles(Files.writeString(folder.resolve("note.txt"), "text"));
             page.waitForSelector("a:text('note.txt')");
-            for (String path : List.of("/", "/objects", "/objects/lab~photos", "/objects/photos/settings", "/objects/lab~photos/object?key=note.txt",
-                    "/usage", "/insights", "/policies", "/targets", "/work", "/sites", "/functions", "/settings", "/settings/identities", "/editor")) {
+            for (String path : List.of("/", "/objects", "/objects/lab~photos", "/objects/photos/settings",
+                    "/objects/lab~photos/object?key=note.txt",
+                    "/usage", "/insights", "/policies", "/targets", "/work", "/sites", "/functions", "/settings",
+                    "/settings/identities", "/editor")) {
                 console.go(path);
                 assertThat(page.innerText("main")).as(path).contains("Namespace lab").doesNotContain("only-main");
             }
-            cli.done("policy apply --yes --namespace lab", Files.writeString(folder.resolve("draft.yaml"), page.inputValue("textarea[name=text]")));
-            console.readable(Map.of("namespaces", "/namespaces", "namespace-policy", "/policies/lab~archive", "namespace-overview", "/"));
+            cli.done("policy apply --yes --namespace lab",
+                    Files.writeString(folder.resolve("draft.yaml"), page.inputValue("textarea[name=text]")));
+            console.readable(Map.of("namespaces", "/namespaces", "namespace-policy", "/policies/lab~archive",
+                    "namespace-overview", "/"));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.spillway.system.tier;
 
-import org.junit.jupiter.api.Tag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.spillway.system.tier;
 
-import org.junit.jupiter.api.Tag;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -37,10 +37,12 @@ public sealed interface Predicate {
             case Or(List<Predicate> parts) -> or(parts.stream().map(part -> part.inContainer(account, container))
                     .toList());
             case Not(Predicate part) -> not(part.inContainer(account, container));
-            case TextIs text when text.fact() == NamedFact.ACCOUNT -> new Constant(text.match().holds(QualifiedName.local(account), text
-                    .text()));
-            case TextIs text when text.fact() == NamedFact.CONTAINER -> new Constant(text.match().holds(QualifiedName.local(container), text
-                    .text()));
+            case TextIs text when text.fact() == NamedFact.ACCOUNT ->
+                new Constant(text.match().holds(QualifiedName.local(account), text
+                        .text()));
+            case TextIs text when text.fact() == NamedFact.CONTAINER ->
+                new Constant(text.match().holds(QualifiedName.local(container), text
+                        .text()));
             case TextIn in when in.fact() == NamedFact.ACCOUNT -> new Constant(in.values().contains(account));
             case TextIn in when in.fact() == NamedFact.CONTAINER -> new Constant(in.values().contains(container));
             case Constant _,Leaf _ -> this;

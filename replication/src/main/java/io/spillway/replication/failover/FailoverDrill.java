@@ -77,7 +77,8 @@ public final class FailoverDrill {
         }
         buckets.sort((one, other) -> one.name().compareTo(other.name()));
         return new DrillReport(begun, complete, Duration.between(begun, members.clock().instant()),
-                (int) members.keys().list().stream().filter(key -> members.namespace().contains(key.account())).count(), buckets);
+                (int) members.keys().list().stream().filter(key -> members.namespace().contains(key.account())).count(),
+                buckets);
     }
 
     private BucketDrill look(ContainerEntry container, boolean isTried) {

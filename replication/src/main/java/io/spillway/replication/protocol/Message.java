@@ -236,7 +236,8 @@ public sealed interface Message {
     record Offer(long epoch) implements Said {}
 
     /** Asks for what a slot holds, which never came to the site that was chosen. */
-    record Lend(ContainerRef container, ObjectKey key, VersionId slot, Optional<Integer> level) implements OfContainer {}
+    record Lend(ContainerRef container, ObjectKey key, VersionId slot,
+            Optional<Integer> level) implements OfContainer {}
 
     /**
      * @param version empty if the other site lacks it too

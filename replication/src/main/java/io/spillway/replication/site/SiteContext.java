@@ -45,7 +45,8 @@ public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sit
 
     /** Whether a container is known to belong to another namespace. */
     public boolean isForeign(ContainerRef container) {
-        return node.directory().findContainer(container).filter(entry -> !namespace().contains(entry.account())).isPresent();
+        return node.directory().findContainer(container).filter(entry -> !namespace().contains(entry.account()))
+                .isPresent();
     }
 
     /** Whether the other site gets a bucket: since an operator has named it, or its policy does. */

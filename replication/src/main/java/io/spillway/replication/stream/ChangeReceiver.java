@@ -63,7 +63,8 @@ public final class ChangeReceiver {
     private final LocalTargets local;
     private final NamespaceName namespace;
 
-    public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs, LocalTargets local) {
+    public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs,
+            LocalTargets local) {
         this.directory = node.directory();
         this.stream = directory.stream();
         this.chunks = node.arriving();
@@ -324,7 +325,8 @@ public final class ChangeReceiver {
         Set<AccountName> shared = sharedAccounts();
         accounts.containers().forEach(container -> shared.add(container.account()));
         keys.takeOver(accounts.keys(),
-                account -> shared.contains(account) || (namespace.contains(account) && directory.containersOf(account).isEmpty()));
+                account -> shared.contains(account)
+                        || (namespace.contains(account) && directory.containersOf(account).isEmpty()));
         Map<String, String> problems = new TreeMap<>();
         List<String> kept = new ArrayList<>();
         remove(accounts, problems, kept);

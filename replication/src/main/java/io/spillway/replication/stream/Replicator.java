@@ -125,7 +125,8 @@ public final class Replicator implements AutoCloseable {
 
     /** Whether this site has IAM data that the standby's format level cannot store. */
     public boolean withholdsIdentities() {
-        return told != null && levelThere < FormatLevel.V24.number() && members.identities().revisions().keySet().stream().anyMatch(members.namespace()::contains);
+        return told != null && levelThere < FormatLevel.V24.number()
+                && members.identities().revisions().keySet().stream().anyMatch(members.namespace()::contains);
     }
 
     /** Has all that has changed sent, and answers up to which time nothing is missing there but what is late. */
@@ -180,9 +181,10 @@ public final class Replicator implements AutoCloseable {
 
     /** Why the standby lacks functions of this site. */
     public Optional<String> functionProblem() {
-        return told != null && levelThere < FormatLevel.V24.number() && members.functions().names("").stream().anyMatch(members.namespace()::contains)
-                ? Optional.of("upgrade the standby and run there: spillway upgrade finish")
-                : functions.problem();
+        return told != null && levelThere < FormatLevel.V24.number()
+                && members.functions().names("").stream().anyMatch(members.namespace()::contains)
+                        ? Optional.of("upgrade the standby and run there: spillway upgrade finish")
+                        : functions.problem();
     }
 
     /** Buckets in which something waits for the other site, or that it has not seen whole. */
@@ -357,7 +359,8 @@ public final class Replicator implements AutoCloseable {
                 }
             }
         }
-        Predicate<AccountName> shared = account -> there.contains(account) || (members.namespace().contains(account) && directory.containersOf(account).isEmpty());
+        Predicate<AccountName> shared = account -> there.contains(account)
+                || (members.namespace().contains(account) && directory.containersOf(account).isEmpty());
         Answered answer = link.say(new Message.Accounts(as, members.keys().share(shared), limits, sent, others,
                 site.buckets(), site.strict(), targets.keysOf(there), members.identities().share(shared)));
         if (!(answer instanceof Message.Adopted(Map<String, String> troubles, List<String> kept, List<ContainerRef> copied))) {

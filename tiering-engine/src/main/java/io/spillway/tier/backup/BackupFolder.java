@@ -27,7 +27,6 @@ import io.spillway.tier.target.Target;
 
 /** The backups of one file in one target. */
 record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked) {
-    
 
     /** Fails if the file has had another owner since it was copied. */
     interface Fence {
@@ -58,13 +57,15 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
      *        would seem newer
      * @param encryption what it is encrypted with; empty if it is not
      */
-    Sent put(BackupName wanted, FileSource clear, Optional<EncryptionKey> encryption, Step step, Instant now, Fence fence)
+    Sent put(BackupName wanted, FileSource clear, Optional<EncryptionKey> encryption, Step step, Instant now,
+            Fence fence)
             throws CloudException, IOException, ObjectStoreException {
         target.ownership().prove();
         StoredBackups copies = copies();
         BackupName name = copies.newest().map(newest -> wanted.newerThan(newest.name())).orElse(wanted);
         if (name.parent().filter(parent -> copies.chain(parent).isEmpty()).isPresent()) {
-            throw new IOException("a backup was removed from target " + target.name() + " meanwhile; the next one will be full");
+            throw new IOException(
+                    "a backup was removed from target " + target.name() + " meanwhile; the next one will be full");
         }
         // After the listing: a former leader must not name its stale copy above its successor's.
         fence.check();
@@ -140,7 +141,8 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         List<StoredBackups.Entry> chain = last.parent().isEmpty() ? List.of() : copies().chain(last);
         try {
             return !chain.isEmpty()
-                    && !target.store().stat(chain.getFirst().ref().ref()).provesSameAs(target.store().recorded(chain.getFirst().ref().ref()));
+                    && !target.store().stat(chain.getFirst().ref().ref())
+                            .provesSameAs(target.store().recorded(chain.getFirst().ref().ref()));
         } catch (CloudException.Corrupt | CloudException.NotFound | CloudException.PreconditionFailed _) {
             return true;
         }

@@ -125,7 +125,8 @@ public final class BackupMaker {
         if (last.isPresent() && hasKey(last.get(), key(container, target)) && !listing.hasOpenUpload(container)) {
             StoredBackups stored = listing.advanceTo(container);
             BackupName name = nameOf(last.get().object());
-            if (name.parent().isEmpty() && stored.restores(name) && locked.removable(stored.replacedBy(name)).isEmpty()) {
+            if (name.parent().isEmpty() && stored.restores(name)
+                    && locked.removable(stored.replacedBy(name)).isEmpty()) {
                 return new Backup.Unchanged(last.get().object());
             }
         }
@@ -172,11 +173,13 @@ public final class BackupMaker {
             throws ObjectStoreException, CloudException, IOException {
         Optional<Recorded> last = recorded(container, target);
         if (last.isPresent() && folder(container, target).hasDamagedBase(nameOf(last.get().object()))) {
-            return new Backup.Sent(inScratch(target, scratch -> send(container, folder(container, target), scratch, false)));
+            return new Backup.Sent(
+                    inScratch(target, scratch -> send(container, folder(container, target), scratch, false)));
         }
         Backup backup = with(container, target, Recorded::complete);
         if (backup instanceof Backup.Unchanged(RemoteObject former) && !isAsWanted(container, target, former)) {
-            backup = new Backup.Sent(inScratch(target, scratch -> send(container, folder(container, target), scratch, true)));
+            backup = new Backup.Sent(
+                    inScratch(target, scratch -> send(container, folder(container, target), scratch, true)));
         }
         if (backup instanceof Backup.Unchanged) {
             // A crash may have come before the former ones went.
@@ -237,7 +240,8 @@ public final class BackupMaker {
                 && target.reader().canDecrypt(target.exact(recorded.get()).ref())
                         ? new Backup.Unchanged(recorded.get())
                         : new Backup.Sent(
-                                inScratch(target, scratch -> send(container, folder(container, target), scratch, true)));
+                                inScratch(target,
+                                        scratch -> send(container, folder(container, target), scratch, true)));
     }
 
     /** When the newest backup of the container in each target was made. */
@@ -283,7 +287,8 @@ public final class BackupMaker {
         requireEpoch(container, epoch);
         tools.failpoints().before(Step.BACKUP_RECORD);
         try {
-            containers.record(container, remote, copy.sequence(), Optional.of(new ContainerBackups.Chain(marks, idOf(key))));
+            containers.record(container, remote, copy.sequence(),
+                    Optional.of(new ContainerBackups.Chain(marks, idOf(key))));
         } catch (ObjectStoreException.Unavailable e) {
             // The container is going, so nothing would ever replace this copy.
             folder.remove(List.of(folder.target().exact(remote)));
@@ -370,7 +375,8 @@ public final class BackupMaker {
             }
             tools.failpoints().after(Step.NAMESPACE_COPY);
             BackupFolder.Sent sent = folder.put(new BackupName(Math.max(0, index), place.owner().epoch().term(), made),
-                    FileSource.of(scratch), target.keys().ofNamespace(), Step.NAMESPACE_PUT, tools.time().instant(), () -> {});
+                    FileSource.of(scratch), target.keys().ofNamespace(), Step.NAMESPACE_PUT, tools.time().instant(),
+                    () -> {});
             told(folder, folder.prune(sent, Step.NAMESPACE_PRUNE));
             return sent.remote();
         }));

@@ -20,7 +20,8 @@ import io.spillway.cloud.api.CloudKey;
  * @param millis when it was made, by the directory's time, so that it compares with when garbage is due
  * @param parent the backup that an incremental one builds on, without its own parent; no part of the order
  */
-public record BackupName(long sequence, long term, long millis, Optional<BackupName> parent) implements Comparable<BackupName> {
+public record BackupName(long sequence, long term, long millis,
+        Optional<BackupName> parent) implements Comparable<BackupName> {
     /** Of 18 digits. */
     static final long LAST_TERM = 999_999_999_999_999_999L;
     private static final String ID = "([0-8][0-9]{18})-([0-9]{1,18})-([0-9]{1,18})";
@@ -47,7 +48,8 @@ public record BackupName(long sequence, long term, long millis, Optional<BackupN
     }
 
     BackupName after(BackupName other) {
-        return new BackupName(sequence, term, millis, Optional.of(new BackupName(other.sequence, other.term, other.millis)));
+        return new BackupName(sequence, term, millis,
+                Optional.of(new BackupName(other.sequence, other.term, other.millis)));
     }
 
     /** This name, or one with a term that makes it newer than the other. */

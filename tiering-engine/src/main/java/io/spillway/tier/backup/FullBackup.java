@@ -73,7 +73,9 @@ public final class FullBackup {
     private void container(ContainerRef container, BackupListing listing) throws CloudException, IOException {
         try {
             if (maker.belongsIn(target, container)) {
-                count(target.members().size() == 1 ? maker.backUp(container, target, listing) : maker.backUp(container, target));
+                count(target.members().size() == 1
+                        ? maker.backUp(container, target, listing)
+                        : maker.backUp(container, target));
             }
         } catch (ObjectStoreException e) {
             // A lost bucket has its own alarm, and no retry would help.

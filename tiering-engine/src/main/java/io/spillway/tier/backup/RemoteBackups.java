@@ -52,9 +52,12 @@ final class RemoteBackups {
 
     private Backup serve(Optional<ContainerRef> bucket, String name) throws IOException {
         return peers.work(() -> {
-            Target target = targets.find(name).orElseThrow(() -> new IOException("target " + name + " cannot be opened"));
-            return bucket.isPresent() ? maker.backUpHere(bucket.get(), target)
-                    : namespaces.computeIfAbsent(name, _ -> new NamespaceBackup()).begunAfter(System.nanoTime(), target);
+            Target target = targets.find(name)
+                    .orElseThrow(() -> new IOException("target " + name + " cannot be opened"));
+            return bucket.isPresent()
+                    ? maker.backUpHere(bucket.get(), target)
+                    : namespaces.computeIfAbsent(name, _ -> new NamespaceBackup()).begunAfter(System.nanoTime(),
+                            target);
         });
     }
 
@@ -63,7 +66,8 @@ final class RemoteBackups {
         private Optional<Backup> last = Optional.empty();
         private long begun;
 
-        synchronized Backup begunAfter(long asked, Target target) throws ObjectStoreException, CloudException, IOException {
+        synchronized Backup begunAfter(long asked, Target target)
+                throws ObjectStoreException, CloudException, IOException {
             if (last.isEmpty() || begun - asked < 0) {
                 long now = System.nanoTime();
                 last = Optional.of(maker.namespace(target));

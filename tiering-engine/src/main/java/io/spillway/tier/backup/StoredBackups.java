@@ -112,9 +112,11 @@ public record StoredBackups(List<Entry> all) {
     List<ExactRef> replacedBy(BackupName newest) {
         Set<LocalDate> days = new HashSet<>(Set.of(newest.day()));
         Set<BackupName> needed = new TreeSet<>(newest.parent().stream().toList());
-        BackupName base = newest.parent().flatMap(parent -> chain(parent).stream().findFirst()).map(Entry::name).orElse(newest);
+        BackupName base = newest.parent().flatMap(parent -> chain(parent).stream().findFirst()).map(Entry::name)
+                .orElse(newest);
         all.stream().map(Entry::name).filter(name -> name.compareTo(base) < 0 && !chain(name).isEmpty()).findFirst()
-                .filter(previous -> newest.parent().isPresent() || previous.parent().isPresent()).ifPresent(needed::add);
+                .filter(previous -> newest.parent().isPresent() || previous.parent().isPresent())
+                .ifPresent(needed::add);
         List<ExactRef> replaced = new ArrayList<>();
         for (Entry entry : all) {
             if (entry.name.compareTo(newest) >= 0 || days.size() < DAYS && days.add(entry.name.day())

@@ -104,7 +104,8 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 new RemoteCollector.Tools(directory.time(), failpoints, alarms));
         var rows = new Evacuator.Directory(directory.candidates(), directory.objects(), directory.transitions(),
                 directory.time());
-        var ledRows = new Evacuator.Directory(ports.led().candidates(), directory.objects(), directory.transitions(), directory.time());
+        var ledRows = new Evacuator.Directory(ports.led().candidates(), directory.objects(), directory.transitions(),
+                directory.time());
         var evacuator = new Evacuator(ledRows, journal, ports.store().chunks(), ports.targets(), breaker);
         var copies = new PairedCopies(ledRows, directory.garbage(), ports.targets(),
                 new CopyMover(context, restores, breaker), backups);
@@ -120,7 +121,8 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 spending, new ExpiryBrakeAlarms(directory.expiry(), directory.candidates(), ports.policies(), alarms),
                 watch,
                 evacuator, ahead, copies, restores, auditor, requests, jobs,
-                new PendingRestores(restores, name -> isArchive(ports.targets(), name), clock), clients, retention, notices);
+                new PendingRestores(restores, name -> isArchive(ports.targets(), name), clock), clients, retention,
+                notices);
     }
 
     private static boolean isArchive(Targets targets, String name) {

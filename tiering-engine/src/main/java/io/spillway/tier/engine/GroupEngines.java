@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 final class GroupEngines {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEngines.class);
     /** Subjects of alarms that only further work on the same buckets clears. */
-    private static final List<String> BUCKET_ALARMS = List.of("backup of bucket ", "old backups in ", "deleted objects in ",
+    private static final List<String> BUCKET_ALARMS = List.of("backup of bucket ", "old backups in ",
+            "deleted objects in ",
             "copies of objects in ", "object lock of bucket ", "restores in ");
     /** With those, all that a group's leader reports. The root's leader derives the rest itself. */
     private static final List<String> NODE_ALARMS = List.of("target ", "room in ", "object ", "webhook ");
@@ -92,7 +93,8 @@ final class GroupEngines {
         led = now;
         parts.jobs().look();
         Map<ContainerRef, Boolean> plans = parts.notices().drain();
-        for (List<ContainerRef> buckets : plans.keySet().stream().collect(Collectors.groupingBy(peers::groupOf)).values()) {
+        for (List<ContainerRef> buckets : plans.keySet().stream().collect(Collectors.groupingBy(peers::groupOf))
+                .values()) {
             boolean urgent = buckets.stream().anyMatch(bucket -> plans.getOrDefault(bucket, false));
             try {
                 Optional<Boolean> _ = others.atLeader(buckets.getFirst(), node -> node.planned(buckets, urgent));
@@ -109,7 +111,8 @@ final class GroupEngines {
         }
         Map<ContainerRef, Integer> homes = groupsOf(policy);
         var elsewhere = CompletableFuture.supplyAsync(
-                () -> others.atOthers(limit.plus(OVERRUN), node -> node.settle(policy, instant, limit)), Thread::startVirtualThread);
+                () -> others.atOthers(limit.plus(OVERRUN), node -> node.settle(policy, instant, limit)),
+                Thread::startVirtualThread);
         List<Optional<List<Integer>>> answers = new ArrayList<>(List.of(settleLed(policy, instant, limit)));
         answers.addAll(elsewhere.join());
         if (answers.stream().anyMatch(Optional::isEmpty)) {
@@ -128,7 +131,8 @@ final class GroupEngines {
             throws ObjectStoreException, InterruptedException {
         Map<Integer, Long> before = peers.led();
         return transitions.settle(policy, instant, limit) && peers.led().equals(before)
-                ? Optional.of(List.copyOf(before.keySet())) : Optional.empty();
+                ? Optional.of(List.copyOf(before.keySet()))
+                : Optional.empty();
     }
 
     private Map<ContainerRef, Integer> groupsOf(String policy) throws ObjectStoreException {
@@ -136,7 +140,8 @@ final class GroupEngines {
         Optional<PolicyVersion> version = ports.policies().newest(policy);
         // The run of all S3 lifecycles has no version, and may concern any bucket.
         GovernedContainers.each(ports.directory().candidates(),
-                bucket -> version.isEmpty() || GovernedContainers.governs(version.get(), bucket), Optional.empty(), bucket -> {
+                bucket -> version.isEmpty() || GovernedContainers.governs(version.get(), bucket), Optional.empty(),
+                bucket -> {
                     groups.put(bucket.ref(), peers.groupOf(bucket.ref()));
                     return true;
                 });
@@ -162,7 +167,8 @@ final class GroupEngines {
         Map<String, Alarm> all = new LinkedHashMap<>();
         parts.alarms().standing().forEach(alarm -> all.put(alarm.subject(), alarm));
         if (ports.node().turn().isOurs()) {
-            others.atOthers(EngineCalls::alarms).forEach(node -> node.forEach(alarm -> all.putIfAbsent(alarm.subject(), alarm)));
+            others.atOthers(EngineCalls::alarms)
+                    .forEach(node -> node.forEach(alarm -> all.putIfAbsent(alarm.subject(), alarm)));
         }
         return List.copyOf(all.values());
     }
@@ -214,9 +220,12 @@ final class GroupEngines {
 
         @Override
         public List<Alarm> alarms() {
-            parts.alarms().versions().stream().filter(version -> peers.isElsewhere(version.container())).forEach(parts.alarms()::clear);
-            return peers.led().isEmpty() ? List.of() : parts.alarms().standing().stream()
-                    .filter(alarm -> isAmong(alarm, BUCKET_ALARMS) || isAmong(alarm, NODE_ALARMS)).toList();
+            parts.alarms().versions().stream().filter(version -> peers.isElsewhere(version.container()))
+                    .forEach(parts.alarms()::clear);
+            return peers.led().isEmpty()
+                    ? List.of()
+                    : parts.alarms().standing().stream()
+                            .filter(alarm -> isAmong(alarm, BUCKET_ALARMS) || isAmong(alarm, NODE_ALARMS)).toList();
         }
     }
 }

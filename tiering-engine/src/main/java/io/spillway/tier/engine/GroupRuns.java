@@ -41,17 +41,20 @@ final class GroupRuns {
         RunReport scan(Scan scan) throws IOException;
     }
 
-    record Scan(String policy, long version, Instant instant, RunRequest.Reach reach, ContainerEntry bucket, RunReport before,
+    record Scan(String policy, long version, Instant instant, RunRequest.Reach reach, ContainerEntry bucket,
+            RunReport before,
             long rootTerm) {}
 
-    private record OneBucket(Optional<ContainerEntry> only, RunReport before, BooleanSupplier wanted) implements RunCourse {
+    private record OneBucket(Optional<ContainerEntry> only, RunReport before,
+            BooleanSupplier wanted) implements RunCourse {
         @Override
         public boolean goesOn() {
             return wanted.getAsBoolean();
         }
     }
 
-    GroupRuns(TieringPorts ports, EngineParts parts, LongSupplier releasedElsewhere, Runnable wake, BooleanSupplier closed) {
+    GroupRuns(TieringPorts ports, EngineParts parts, LongSupplier releasedElsewhere, Runnable wake,
+            BooleanSupplier closed) {
         this.ports = ports;
         this.parts = parts;
         this.releasedElsewhere = releasedElsewhere;
@@ -69,8 +72,10 @@ final class GroupRuns {
             return scan(request, course.only().get(), course.before(), course);
         }
         // An empty run gives the report a row for each rule.
-        var report = new AtomicReference<>(runHere(request, new OneBucket(Optional.empty(), course.before(), () -> false), _ -> {}));
-        GovernedContainers.each(ports.directory().candidates(), bucket -> GovernedContainers.governs(request.policy(), bucket),
+        var report = new AtomicReference<>(
+                runHere(request, new OneBucket(Optional.empty(), course.before(), () -> false), _ -> {}));
+        GovernedContainers.each(ports.directory().candidates(),
+                bucket -> GovernedContainers.governs(request.policy(), bucket),
                 course.after(), bucket -> {
                     report.set(scan(request, bucket, report.get(), course));
                     boolean goesOn = course.goesOn();
@@ -91,23 +96,29 @@ final class GroupRuns {
     private RunReport scan(RunRequest request, ContainerEntry bucket, RunReport before, RunCourse course)
             throws ObjectStoreException {
         try {
-            Optional<RunReport> report = others.atLeader(bucket.ref(), node -> node.scan(new Scan(request.policy().policy().name(),
-                    request.policy().number(), request.instant(), request.reach(), bucket, before, peers.rootTerm())));
+            Optional<RunReport> report = others.atLeader(bucket.ref(),
+                    node -> node.scan(new Scan(request.policy().policy().name(),
+                            request.policy().number(), request.instant(), request.reach(), bucket, before,
+                            peers.rootTerm())));
             if (report.isPresent()) {
                 parts.brakes().look(bucket);
                 return report.get();
             }
         } catch (IOException e) {
-            LOG.info("The leader of bucket {} has not scanned it, so this node does: {}", bucket.name(), e.getMessage());
+            LOG.info("The leader of bucket {} has not scanned it, so this node does: {}", bucket.name(),
+                    e.getMessage());
         }
         return runHere(request, new OneBucket(Optional.of(bucket), before, course::goesOn), parts.brakes()::look);
     }
 
     private RunReport serve(Scan scan) throws IOException, ObjectStoreException {
-        PolicyVersion policy = inForce(scan).orElseThrow(() -> new IOException("another version of the policy is in force"));
+        PolicyVersion policy = inForce(scan)
+                .orElseThrow(() -> new IOException("another version of the policy is in force"));
         BooleanSupplier awaited = () -> !closed.getAsBoolean() && peers.rootTerm() == scan.rootTerm;
-        RunReport report = runHere(new RunRequest(policy, scan.instant, scan.reach), new OneBucket(Optional.of(scan.bucket), scan.before,
-                () -> awaited.getAsBoolean() && !ports.policies().isPaused(scan.policy) && inForce(scan).isPresent()), _ -> {});
+        RunReport report = runHere(new RunRequest(policy, scan.instant, scan.reach), new OneBucket(
+                Optional.of(scan.bucket), scan.before,
+                () -> awaited.getAsBoolean() && !ports.policies().isPaused(scan.policy) && inForce(scan).isPresent()),
+                _ -> {});
         if (!awaited.getAsBoolean()) {
             throw new IOException("the node is stopping, or the root has another leader");
         }
@@ -118,11 +129,14 @@ final class GroupRuns {
         return ports.policies().newest(scan.policy).filter(version -> version.number() == scan.version);
     }
 
-    private RunReport runHere(RunRequest request, RunCourse course, Consumer<ContainerEntry> braked) throws ObjectStoreException {
+    private RunReport runHere(RunRequest request, RunCourse course, Consumer<ContainerEntry> braked)
+            throws ObjectStoreException {
         RunReport report = new PolicyRun(ports.directory().candidates(), parts.journal(), ports.targets(),
                 parts.relief().apply(request, releasedElsewhere),
-                parts.spending().allowance(request.policy().policy()), new Expirer(ports.directory().expiry(), ports.copies(),
-                        ports.policies()::newest, ports.directory().time(), braked, request.policy()), course).run();
+                parts.spending().allowance(request.policy().policy()),
+                new Expirer(ports.directory().expiry(), ports.copies(),
+                        ports.policies()::newest, ports.directory().time(), braked, request.policy()),
+                course).run();
         wake.run();
         return report;
     }

@@ -21,6 +21,7 @@ public interface BucketEpochs {
     }
 
     static ObjectStoreException deposed() {
-        return new ObjectStoreException.Unavailable("the bucket's leader has changed; try again", Duration.ofSeconds(1));
+        return new ObjectStoreException.Unavailable("the bucket's leader has changed; try again",
+                Duration.ofSeconds(1));
     }
 }

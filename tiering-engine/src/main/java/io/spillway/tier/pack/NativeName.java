@@ -18,10 +18,11 @@ public record NativeName(ContainerName bucket, ObjectKey key) {
     public static Optional<NativeName> of(CloudKey key) {
         String name = key.value();
         int end = name.indexOf('/', FOLDER.length());
-        return name.startsWith(FOLDER) && end > 0 && ContainerName.isLegalQualified(name.substring(FOLDER.length(), end))
-                ? Optional.of(new NativeName(new ContainerName(name.substring(FOLDER.length(), end)),
-                        new ObjectKey(name.substring(end + 1))))
-                : Optional.empty();
+        return name.startsWith(FOLDER) && end > 0
+                && ContainerName.isLegalQualified(name.substring(FOLDER.length(), end))
+                        ? Optional.of(new NativeName(new ContainerName(name.substring(FOLDER.length(), end)),
+                                new ObjectKey(name.substring(end + 1))))
+                        : Optional.empty();
     }
 
     /** Whether the key is in the folder of these names, whoever has put something there. */

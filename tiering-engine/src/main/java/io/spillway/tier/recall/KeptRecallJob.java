@@ -93,7 +93,8 @@ record KeptRecallJob(RecallJob job, Optional<Position> at, int round, long asked
         Optional<ContainerEntry> bucket = find(values, "bucket").map(name -> new ContainerEntry(
                 new ContainerRef(get(values, "container")), new AccountName(get(values, "account")),
                 new ContainerName(name)));
-        var selection = new RecallSelection(find(values, "namespace").map(NamespaceName::new).orElse(NamespaceName.DEFAULT),
+        var selection = new RecallSelection(
+                find(values, "namespace").map(NamespaceName::new).orElse(NamespaceName.DEFAULT),
                 bucket, get(values, "prefix"), find(values, "policy"),
                 find(values, "rule"), find(values, "since").map(Instant::parse),
                 find(values, "before").map(Instant::parse),

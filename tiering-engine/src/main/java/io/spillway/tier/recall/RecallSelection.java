@@ -25,7 +25,8 @@ import io.spillway.cluster.api.transition.TransitionState;
  * @param staying whether a stay was named. Only then it replaces a longer one, and those that are here already with a stay get it too;
  *        only keys and tags find such
  */
-public record RecallSelection(NamespaceName namespace, Optional<ContainerEntry> bucket, String prefix, Optional<String> policy,
+public record RecallSelection(NamespaceName namespace, Optional<ContainerEntry> bucket, String prefix,
+        Optional<String> policy,
         Optional<String> rule, Optional<Instant> since, Optional<Instant> before, List<String> tags, boolean staying) {
     /** A step of a timeline is called after it. */
     private static final String TIMELINE_STEP = ", after ";

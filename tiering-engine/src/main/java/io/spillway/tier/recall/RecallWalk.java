@@ -137,7 +137,8 @@ public final class RecallWalk {
                     ? candidates.container(selection.bucket().get().ref())
                     : Optional.empty();
         }
-        Optional<ContainerName> after = Optional.of(from.bucket()).filter(name -> !name.isEmpty()).map(ContainerName::new);
+        Optional<ContainerName> after = Optional.of(from.bucket()).filter(name -> !name.isEmpty())
+                .map(ContainerName::new);
         while (true) {
             Optional<ContainerEntry> next = candidates.containers(after, 1).stream().findFirst();
             if (next.isEmpty() || selection.namespace().contains(next.get().account())) {

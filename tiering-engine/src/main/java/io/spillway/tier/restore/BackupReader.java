@@ -46,7 +46,8 @@ public final class BackupReader {
     }
 
     /** @param unusable told of each backup that is skipped */
-    public BackupReader(Target target, Path scratch, Restore.PlainBackups plain, Merger merger, Consumer<UnusableCopy> unusable) {
+    public BackupReader(Target target, Path scratch, Restore.PlainBackups plain, Merger merger,
+            Consumer<UnusableCopy> unusable) {
         this.target = target;
         this.scratch = scratch;
         this.plain = plain;
@@ -61,7 +62,8 @@ public final class BackupReader {
     }
 
     /** The newest copy that can be used. */
-    public Optional<StoredBackups.Entry> first(List<StoredBackups.Entry> copies, Taker taker) throws RestoreException, CloudException, IOException {
+    public Optional<StoredBackups.Entry> first(List<StoredBackups.Entry> copies, Taker taker)
+            throws RestoreException, CloudException, IOException {
         for (StoredBackups.Entry copy : copies) {
             Path file = scratch.resolve("copy.sqlite");
             Files.deleteIfExists(file);
@@ -102,7 +104,8 @@ public final class BackupReader {
     }
 
     /** A connection that breaks makes a copy look damaged; one that stays damaged is. */
-    private RemoteObject fetchPatiently(StoredBackups.Entry copy, Path file) throws RestoreException, CloudException, IOException {
+    private RemoteObject fetchPatiently(StoredBackups.Entry copy, Path file)
+            throws RestoreException, CloudException, IOException {
         for (int tried = 1;; tried++) {
             try {
                 return fetch(copy, file);
@@ -115,7 +118,8 @@ public final class BackupReader {
     }
 
     /** Fetches a copy and compares it with what the target vouches for. */
-    private RemoteObject fetch(StoredBackups.Entry copy, Path file) throws RestoreException, CloudException, IOException {
+    private RemoteObject fetch(StoredBackups.Entry copy, Path file)
+            throws RestoreException, CloudException, IOException {
         StoredObject stored = target.store().recorded(copy.ref().ref());
         try (CloudContent content = target.store().open(copy.ref().ref(), ReadRange.WHOLE);
                 OutputStream out = Files.newOutputStream(file)) {

@@ -25,8 +25,6 @@ import io.spillway.tier.backup.StoredBackups;
 record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List<StoredBackups.Entry>> containers) {
     private static final int PAGE = 1000;
 
-    
-
     static Copies in(CloudReader target, ClusterId cluster) throws CloudException {
         List<StoredBackups.Entry> namespace = new ArrayList<>();
         Map<ContainerRef, List<StoredBackups.Entry>> containers = new LinkedHashMap<>();

@@ -132,7 +132,8 @@ public final class Restore {
         }
         Files.createDirectories(scratch);
         var reader = new BackupReader(target, scratch, plain, rebuild::merge, unusable::add);
-        Optional<StoredBackups.Entry> namespace = reader.first(copies.namespace(), (file, _, _) -> rebuild.takeNamespace(file));
+        Optional<StoredBackups.Entry> namespace = reader.first(copies.namespace(),
+                (file, _, _) -> rebuild.takeNamespace(file));
         namespace.ifPresent(this::noteTime);
         int fetched = 0;
         for (Map.Entry<ContainerRef, List<StoredBackups.Entry>> container : copies.containers().entrySet()) {
@@ -148,7 +149,8 @@ public final class Restore {
         requireName(rebuilt);
         Owner owner = claim.owner(former, copies);
         rebuild.publish();
-        return new RestoreReport(cluster, owner, namespace.map(StoredBackups.Entry::toString), newest, unusable, notBrought,
+        return new RestoreReport(cluster, owner, namespace.map(StoredBackups.Entry::toString), newest, unusable,
+                notBrought,
                 others(rebuilt), rebuilt);
     }
 

@@ -39,8 +39,10 @@ import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 
 /** Searches all targets for the backups and packs of a lost bucket. */
-public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bucket bucket, RemoteRemains.Problems problems)
-        implements RemoteRemains {
+public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bucket bucket,
+        RemoteRemains.Problems problems)
+        implements
+            RemoteRemains {
     /** A pack is named by the day on which its upload began, and may be committed days later. */
     private static final Duration UPLOAD_MARGIN = Duration.ofDays(7);
 
@@ -81,8 +83,11 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
                 return;
             }
             var reader = new BackupReader(target, scratch,
-                    target.keys().of(bucket.account()).isPresent() ? Restore.PlainBackups.REFUSED : Restore.PlainBackups.TRUSTED,
-                    files::merge, unusable -> problems.skipped("backup " + unusable.key() + " is unusable: " + unusable.reason()));
+                    target.keys().of(bucket.account()).isPresent()
+                            ? Restore.PlainBackups.REFUSED
+                            : Restore.PlainBackups.TRUSTED,
+                    files::merge,
+                    unusable -> problems.skipped("backup " + unusable.key() + " is unusable: " + unusable.reason()));
             try {
                 var _ = reader.first(backups, (file, _, made) -> {
                     if (taken.ceiling(made) == null) {
@@ -104,7 +109,7 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
             RemoteObject pack = target.remote(target.store().recorded(stored.ref().ref()), stored.length(), "00000000");
             for (PackLayout.Entry entry : PackReader.open(bytes).entries()) {
                 PackIdentity is = entry.identity();
-                found.accept(new Packed(is.key(), is.version(), is.metachunk(),  is.length(), is.blocksDigest(),
+                found.accept(new Packed(is.key(), is.version(), is.metachunk(), is.length(), is.blocksDigest(),
                         pack, entry.dataOffset(), is.stored()));
             }
         }));
@@ -124,7 +129,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
                     throw new InterruptedIOException("this node is stopping");
                 }
                 if (item instanceof Listing.Stored stored && PackName.of(stored.key()).filter(
-                        name -> name.day().compareTo(firstDay) >= 0 && name.keyId().filter(target.keys()::isDestroyed).isEmpty())
+                        name -> name.day().compareTo(firstDay) >= 0
+                                && name.keyId().filter(target.keys()::isDestroyed).isEmpty())
                         .isPresent()) {
                     ifOwn(target, stored, work);
                 }
@@ -138,7 +144,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
             PackBytes bytes = new RemotePack(target, stored.ref(), stored.length());
             PackIdentity first = PackReader.firstIdentity(bytes);
             if (first.account().equals(bucket.account()) && first.container().equals(bucket.name())
-                    && !(first.version().written().isBefore(bucket.created()) && stored.modified().isBefore(bucket.created()))) {
+                    && !(first.version().written().isBefore(bucket.created())
+                            && stored.modified().isBefore(bucket.created()))) {
                 work.with(stored, bytes);
             }
         } catch (CloudException | IOException e) {
@@ -146,7 +153,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
                 throw away;
             }
             if (!(reason(e) instanceof CloudException.NotFound)) {
-                problems.skipped("pack " + stored.key() + " in target " + target.name() + " may be this bucket's: " + e.getMessage());
+                problems.skipped("pack " + stored.key() + " in target " + target.name() + " may be this bucket's: "
+                        + e.getMessage());
             }
         }
     }
@@ -159,8 +167,10 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
     public void read(Packed packed, OutputStream out) throws ObjectStoreException {
         String where = "target " + packed.pack().target() + ": ";
         try {
-            Target target = targets.find(packed.pack().target()).orElseThrow(() -> new IOException("it cannot be opened"));
-            var identity = new PackIdentity(cluster, bucket.account(), bucket.name(), packed.key(), packed.version(), packed.index(),
+            Target target = targets.find(packed.pack().target())
+                    .orElseThrow(() -> new IOException("it cannot be opened"));
+            var identity = new PackIdentity(cluster, bucket.account(), bucket.name(), packed.key(), packed.version(),
+                    packed.index(),
                     packed.index() + 1, packed.length(), packed.digest(), packed.stored());
             PackReader.copy(new RemotePack(target, target.exact(packed.pack()), packed.pack().length()),
                     new PackLayout.Entry(identity, 0, packed.offset(), 0), out);
@@ -173,7 +183,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
 
     @Override
     public void remove(List<RemoteObject> objects) throws IOException {
-        inEach(target -> delete(target, objects.stream().flatMap(object -> target.own(object).stream()).map(target::exact).toList()));
+        inEach(target -> delete(target,
+                objects.stream().flatMap(object -> target.own(object).stream()).map(target::exact).toList()));
     }
 
     @Override

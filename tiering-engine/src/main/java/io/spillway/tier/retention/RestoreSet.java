@@ -99,7 +99,8 @@ final class RestoreSet {
         boolean whole = true;
         if (parent.isPresent()) {
             String key = backup.key().value();
-            var chain = StoredBackups.in(target.store(), key.substring(0, key.lastIndexOf('/') + 1)).chain(parent.get());
+            var chain = StoredBackups.in(target.store(), key.substring(0, key.lastIndexOf('/') + 1))
+                    .chain(parent.get());
             whole = !chain.isEmpty();
             for (StoredBackups.Entry link : chain) {
                 whole &= locks.lock(target, link.ref(), until) != Outcome.GONE;

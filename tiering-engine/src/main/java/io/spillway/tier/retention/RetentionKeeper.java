@@ -181,7 +181,8 @@ public final class RetentionKeeper {
         List<ContainerRef> found = targets.names().stream().flatMap(name -> targets.find(name).stream())
                 .allMatch(target -> target.store().identity().isFolder())
                         ? List.of()
-                        : locking(bucket -> !directory.peers().isElsewhere(bucket)).stream().map(ContainerEntry::ref).toList();
+                        : locking(bucket -> !directory.peers().isElsewhere(bucket)).stream().map(ContainerEntry::ref)
+                                .toList();
         buckets.keySet().retainAll(new HashSet<>(found));
         found.forEach(container -> buckets.computeIfAbsent(container, _ -> new Bucket()));
         for (Bucket bucket : buckets.values()) {

@@ -102,7 +102,8 @@ public final class PressureRelief {
     }
 
     /** The same run, with the rules that make room now. */
-    public synchronized RunRequest apply(RunRequest request, LongSupplier releasedElsewhere) throws ObjectStoreException {
+    public synchronized RunRequest apply(RunRequest request, LongSupplier releasedElsewhere)
+            throws ObjectStoreException {
         Policy policy = request.policy().policy();
         Map<String, Pressure> pressures = new LinkedHashMap<>();
         for (Rule rule : policy.rules()) {

@@ -1,6 +1,5 @@
 package io.spillway.tier.target;
 
-import io.spillway.cluster.api.name.NamespaceName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -26,6 +25,7 @@ import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.pair.PairTag;
 import io.spillway.cloud.api.pair.PairedCloudStore;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;

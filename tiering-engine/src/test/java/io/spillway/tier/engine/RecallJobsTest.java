@@ -65,7 +65,8 @@ class RecallJobsTest extends EngineScenario {
     }
 
     private RecallSelection prefix(String prefix) throws Exception {
-        return new RecallSelection(NamespaceName.DEFAULT, Optional.of(node.bucket()), prefix, Optional.empty(), Optional.empty(),
+        return new RecallSelection(NamespaceName.DEFAULT, Optional.of(node.bucket()), prefix, Optional.empty(),
+                Optional.empty(),
                 Optional.empty(), Optional.empty(), List.of(), false);
     }
 
@@ -140,7 +141,8 @@ class RecallJobsTest extends EngineScenario {
     }
 
     private static RecallSelection tagged(Optional<String> rule, String... tags) {
-        return new RecallSelection(NamespaceName.DEFAULT, Optional.empty(), "", rule.map(_ -> "archive"), rule, Optional.empty(),
+        return new RecallSelection(NamespaceName.DEFAULT, Optional.empty(), "", rule.map(_ -> "archive"), rule,
+                Optional.empty(),
                 Optional.empty(), List.of(tags), false);
     }
 
@@ -176,7 +178,8 @@ class RecallJobsTest extends EngineScenario {
     }
 
     private static RecallSelection moved(String rule, Optional<Instant> since, Optional<Instant> before) {
-        return new RecallSelection(NamespaceName.DEFAULT, Optional.empty(), "", Optional.of("archive"), Optional.of(rule), since, before,
+        return new RecallSelection(NamespaceName.DEFAULT, Optional.empty(), "", Optional.of("archive"),
+                Optional.of(rule), since, before,
                 List.of(), false);
     }
 

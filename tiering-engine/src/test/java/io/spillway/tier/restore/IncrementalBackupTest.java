@@ -82,10 +82,11 @@ class IncrementalBackupTest extends RestoreScenario {
     void anUnchangedBucketCostsNoRequest() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         try (TestNode node = TestNode.open(folder, TestNode.Setup.plain().withCloud(store -> (CloudStore) Proxy
-                .newProxyInstance(getClass().getClassLoader(), new Class<?>[]{CloudStore.class}, (_, method, arguments) -> {
-                    requests.add(Arrays.toString(arguments));
-                    return method.invoke(store, arguments);
-                })))) {
+                .newProxyInstance(getClass().getClassLoader(), new Class<?>[]{CloudStore.class},
+                        (_, method, arguments) -> {
+                            requests.add(Arrays.toString(arguments));
+                            return method.invoke(store, arguments);
+                        })))) {
             node.createBucket();
             String bucket = node.bucket().ref().value();
             backUp(node);
@@ -107,7 +108,8 @@ class IncrementalBackupTest extends RestoreScenario {
             backUp(node);
             List<String> previous = chain(node).stream().map(Object::toString).toList();
             try (Stream<Path> files = Files.walk(folder)) {
-                Path base = files.filter(file -> file.endsWith(previous.getFirst() + ".object")).findAny().orElseThrow();
+                Path base = files.filter(file -> file.endsWith(previous.getFirst() + ".object")).findAny()
+                        .orElseThrow();
                 FileTime modified = Files.getLastModifiedTime(base);
                 byte[] bytes = Files.readAllBytes(base);
                 bytes[bytes.length / 2] ^= 1;

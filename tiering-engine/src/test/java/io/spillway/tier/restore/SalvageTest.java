@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.tier.node.BytesSource;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -28,6 +27,7 @@ import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.salvage.SalvageStatus;
 import io.spillway.cluster.salvage.SalvageStatus.Result;
 import io.spillway.cluster.salvage.Salvages;
+import io.spillway.tier.node.BytesSource;
 import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.target.Compression;
@@ -98,8 +98,10 @@ class SalvageTest extends RestoreScenario {
         Files.writeString(file, "no database");
         try (TestNode node = open()) {
             Salvages salvages = node.cluster().salvages();
-            assertThatThrownBy(() -> salvages.discard(TestNode.BUCKET, false, targets(node))).hasMessageContaining("salvage it first");
-            assertThat(salvage(node).counts()).isEqualTo(Map.of(Result.RESTORED, 5L, Result.REBUILT, 1L, Result.DOUBTFUL, 1L))
+            assertThatThrownBy(() -> salvages.discard(TestNode.BUCKET, false, targets(node)))
+                    .hasMessageContaining("salvage it first");
+            assertThat(salvage(node).counts())
+                    .isEqualTo(Map.of(Result.RESTORED, 5L, Result.REBUILT, 1L, Result.DOUBTFUL, 1L))
                     .isEqualTo(salvage(node).counts());
 
             salvages.discard(TestNode.BUCKET, false, targets(node));
@@ -108,7 +110,8 @@ class SalvageTest extends RestoreScenario {
             assertThat(node.cloud().list(TestNode.CLUSTER + "/", ListCursor.START, 100).items())
                     .allMatch(item -> item.key().value().contains("namespace"));
             for (var old : before.entrySet()) {
-                assertThat(node.cluster().store().stat(node.context(), salvaged(old.getKey()))).usingRecursiveComparison()
+                assertThat(node.cluster().store().stat(node.context(), salvaged(old.getKey())))
+                        .usingRecursiveComparison()
                         .comparingOnlyFields("etag", "size", "attributes", "tags").isEqualTo(old.getValue());
             }
             assertThat(node.read(salvaged("k"))).isEqualTo(bytes(1, 300_000));
@@ -179,8 +182,10 @@ class SalvageTest extends RestoreScenario {
 
             var directory = node.cluster().directory();
             ContainerRef into = directory.findContainer(INTO).orElseThrow().ref();
-            node.cluster().store().delete(node.context(), node.cluster().store().stat(node.context(), salvaged("gaps")).ref(), WriteCondition.ALWAYS);
-            var locking = new ObjectLock.Settings(Optional.of(new ObjectLock.DefaultRetention(ObjectLock.Mode.COMPLIANCE, Period.ofDays(1))));
+            node.cluster().store().delete(node.context(),
+                    node.cluster().store().stat(node.context(), salvaged("gaps")).ref(), WriteCondition.ALWAYS);
+            var locking = new ObjectLock.Settings(
+                    Optional.of(new ObjectLock.DefaultRetention(ObjectLock.Mode.COMPLIANCE, Period.ofDays(1))));
             directory.propose(new ContainerCommand.LockContainer(into, locking)).applied();
             salvage(node);
             assertThat(node.cluster().store().stat(node.context(), salvaged("gaps")).lock()).isEqualTo(ObjectLock.NONE);

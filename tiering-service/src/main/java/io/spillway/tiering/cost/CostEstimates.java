@@ -87,8 +87,9 @@ public final class CostEstimates implements AutoCloseable {
     /** Begins the bill of a policy's text, which may name targets that are not there yet. */
     public Made begin(NamespaceName namespace, String text, BillRequest request) throws TierException {
         Terms terms = terms(request);
-        return switch (policies.check(namespace, text, request.targets().keySet(), Worth.of(terms.targets(), terms.here(), terms
-                .layout()))) {
+        return switch (policies.check(namespace, text, request.targets().keySet(),
+                Worth.of(terms.targets(), terms.here(), terms
+                        .layout()))) {
             case CheckResult.Accepted(var policy) ->
                 begin(reads, List.of(PolicyBill.of(candidates, policies.unregistered(policy), terms)), policy.name(),
                         terms);

@@ -479,7 +479,8 @@ public final class AccountKeys {
      * @param namespace of the pairing; keys of other namespaces are ignored
      * @param accounts whose keys the other site may have destroyed here too
      */
-    public synchronized void takeOver(NamespaceName namespace, String shared, Set<AccountName> accounts) throws IOException {
+    public synchronized void takeOver(NamespaceName namespace, String shared, Set<AccountName> accounts)
+            throws IOException {
         Set<String> owners = accounts.stream().map(AccountName::value).collect(Collectors.toSet());
         for (String line : shared.lines().toList()) {
             String[] words = line.split(" ", -1);
@@ -494,7 +495,8 @@ public final class AccountKeys {
                     && pair.confirmed().isEmpty() && !words[4].equals("-")).orElse(true)) {
                 keep(new Recovery(new PublicHalf(words[1]), new Secret(words[2]), Instant.parse(words[3]),
                         words[4].equals("-") ? Optional.empty() : Optional.of(Instant.parse(words[4]))));
-            } else if (words[0].equals("key") && namespace.contains(words[3]) && !keys.containsKey(words[1]) && !destroyed.contains(words[1])) {
+            } else if (words[0].equals("key") && namespace.contains(words[3]) && !keys.containsKey(words[1])
+                    && !destroyed.contains(words[1])) {
                 Kept _ = keep(words[3], new EncryptionKey(words[1], HexFormat.of().parseHex(words[2])),
                         publicHalf(words[3]));
             }

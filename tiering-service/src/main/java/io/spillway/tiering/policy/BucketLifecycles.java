@@ -227,7 +227,8 @@ public final class BucketLifecycles {
         Lifecycle lifecycle = whole.without(closed);
         return LifecyclePolicy.of(lifecycle, stored.smallObjects(), PREFIX + bucket.name(),
                 new Scope(bucket.account().value(), List.of(new Glob(bucket.name().local()))),
-                beside.map(PolicyVersion::policy), name -> policies.targetFor(bucket.name().namespace(), name), midnight)
+                beside.map(PolicyVersion::policy), name -> policies.targetFor(bucket.name().namespace(), name),
+                midnight)
                 .map(policy -> new PolicyVersion(policy, number(stored.change() + " "
                         + lifecycle.datesUntil(midnight) + " "
                         + beside.map(version -> version.policy().name() + " " + version.number()).orElse("")
@@ -237,7 +238,9 @@ public final class BucketLifecycles {
     /** The storage classes to which the account's rules may move nothing now, though they once might. */
     private List<String> closed(ContainerEntry bucket, Lifecycle lifecycle) {
         return lifecycle.storageClasses().stream()
-                .filter(name -> !policies.isOpenTo(bucket.account().value(), policies.targetFor(bucket.name().namespace(), name))).toList();
+                .filter(name -> !policies.isOpenTo(bucket.account().value(),
+                        policies.targetFor(bucket.name().namespace(), name)))
+                .toList();
     }
 
     /** Why some rules of a bucket move nothing, and what to do; empty if all may. */

@@ -57,7 +57,8 @@ public final class PolicyRegistry implements PolicyVersions {
      * @param otherSite its name, if there is one
      */
     public PolicyRegistry(PolicyRecords records, TargetRecords targets, PriceCatalog prices,
-            Map<String, String> storageClasses, Function<NamespaceName, Set<String>> storagePolicies, ContainerEntries containers,
+            Map<String, String> storageClasses, Function<NamespaceName, Set<String>> storagePolicies,
+            ContainerEntries containers,
             Candidates candidates,
             Function<NamespaceName, Optional<String>> otherSite, Clock clock) {
         this.otherSite = otherSite;
@@ -211,7 +212,8 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** Objects with copies in two targets show the class {@code far+near}. */
     private Optional<String> pairShownAs(NamespaceName namespace, String storageClass) {
-        List<String> names = TargetRecords.members(QualifiedName.of(namespace.prefix(), storageClass.toLowerCase(Locale.ROOT)));
+        List<String> names = TargetRecords
+                .members(QualifiedName.of(namespace.prefix(), storageClass.toLowerCase(Locale.ROOT)));
         return Optional.of(String.join("+", names)).filter(_ -> names.size() == 2
                 && names.getFirst().compareTo(names.getLast()) < 0
                 && names.stream().allMatch(name -> namespace.contains(name) && targets.find(name).isPresent()));
@@ -384,5 +386,4 @@ public final class PolicyRegistry implements PolicyVersions {
         return Map.copyOf(frozen);
     }
 
-    
 }

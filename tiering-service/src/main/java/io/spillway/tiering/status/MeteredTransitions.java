@@ -153,7 +153,8 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     /** Today's counts of all nodes that answer. */
     public Map<String, Moves> todayInCluster() {
         Map<String, Moves> sum = today();
-        others.atOthers(MoveCounts::today).forEach(node -> node.forEach((target, moves) -> sum.merge(target, moves, Moves::plus)));
+        others.atOthers(MoveCounts::today)
+                .forEach(node -> node.forEach((target, moves) -> sum.merge(target, moves, Moves::plus)));
         return sum;
     }
 

@@ -137,7 +137,8 @@ public final class ObjectHistory {
     public record Listing(List<Listed> objects, Optional<ObjectKey> next) {}
 
     /** The next buckets of a namespace behind {@code after}, by name. */
-    public List<ContainerEntry> buckets(NamespaceName namespace, Optional<ContainerName> after, int limit) throws ObjectStoreException {
+    public List<ContainerEntry> buckets(NamespaceName namespace, Optional<ContainerName> after, int limit)
+            throws ObjectStoreException {
         List<ContainerEntry> page = new ArrayList<>();
         GovernedContainers.each(candidates, bucket -> namespace.contains(bucket.account()), after,
                 bucket -> page.add(bucket) && page.size() < limit);
@@ -262,7 +263,9 @@ public final class ObjectHistory {
      */
     private Optional<String> keeper(ContainerRef ref, ObjectKey key, List<Expired> expired, Optional<VersionId> behind)
             throws ObjectStoreException {
-        Optional<String> site = expired.isEmpty() ? Optional.empty() : candidates.container(ref).flatMap(bucket -> policies.otherSite(bucket.name().namespace()));
+        Optional<String> site = expired.isEmpty()
+                ? Optional.empty()
+                : candidates.container(ref).flatMap(bucket -> policies.otherSite(bucket.name().namespace()));
         Optional<VersionId> last = site.isEmpty()
                 ? Optional.empty()
                 : expired.getLast().marked() ? behind : Optional.of(expired.getLast().version());

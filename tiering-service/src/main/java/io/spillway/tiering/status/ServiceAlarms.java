@@ -55,8 +55,8 @@ public final class ServiceAlarms implements AutoCloseable {
                 int more = (status.nodes().size() - 1) / 2 - silent.size();
                 raiseIfChanged.accept(subject, "does not answer. "
                         + (more == 0
-                                        ? "If one more fails, nothing can be written or read until it is back"
-                                        : "Nothing can be written or read until it is back")
+                                ? "If one more fails, nothing can be written or read until it is back"
+                                : "Nothing can be written or read until it is back")
                         + ". Start it, or if it is lost: spillway cluster "
                         + (more < 0 ? "recover" : "replace " + node.node()));
             } else if (standing.containsKey(subject)) {

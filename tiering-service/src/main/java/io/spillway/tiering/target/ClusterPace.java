@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+
 import io.spillway.cloud.api.PacedCloudStore;
 import io.spillway.cluster.api.schedule.Peers;
 /**
@@ -48,7 +49,8 @@ final class ClusterPace {
     private void await(String limit, double seconds) {
         try {
             if (seconds > 0) {
-                TimeUnit.NANOSECONDS.sleep(shares.computeIfAbsent(limit, _ -> new Share()).take(limit, (long) (seconds * 1e9)));
+                TimeUnit.NANOSECONDS
+                        .sleep(shares.computeIfAbsent(limit, _ -> new Share()).take(limit, (long) (seconds * 1e9)));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

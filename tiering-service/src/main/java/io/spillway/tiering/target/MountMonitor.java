@@ -82,9 +82,12 @@ public final class MountMonitor implements AutoCloseable {
         updateAlarm(folders);
         lacking = lacks > 0 ? lacking + 1 : 0;
         resting = Math.max(0, resting - 1);
-        List<NodeId> better = lacking < SURE_AFTER ? List.of() : directory.members().stream().map(member -> GroupMember.nodeOf(member.name()))
-                .filter(node -> conscience.reaches(node) && conscience.mark(node).isEmpty() && toldBy(node) < lacks)
-                .toList();
+        List<NodeId> better = lacking < SURE_AFTER
+                ? List.of()
+                : directory.members().stream().map(member -> GroupMember.nodeOf(member.name()))
+                        .filter(node -> conscience.reaches(node) && conscience.mark(node).isEmpty()
+                                && toldBy(node) < lacks)
+                        .toList();
         directory.groups().mayLead(better.isEmpty());
         if (!better.isEmpty() && resting == 0 && directory.leads()) {
             LOG.warn(

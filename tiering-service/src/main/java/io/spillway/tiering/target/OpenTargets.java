@@ -1,8 +1,5 @@
 package io.spillway.tiering.target;
 
-import io.spillway.cluster.api.name.NamespaceName;
-import java.util.stream.Stream;
-import io.spillway.cluster.api.schedule.Peers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -14,6 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader;
@@ -31,9 +29,11 @@ import io.spillway.cloud.api.pair.PairedCloudStore;
 import io.spillway.cloud.api.pair.PairedReader;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
@@ -85,7 +85,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     /** @param otherSite the cluster of the other site of a pair, if there is one */
-    public OpenTargets(Peers peers, TargetRecords records, TargetProviders providers, ClusterId cluster, AccountKeys keys,
+    public OpenTargets(Peers peers, TargetRecords records, TargetProviders providers, ClusterId cluster,
+            AccountKeys keys,
             TargetBudget budget, InstantSource clock, Function<NamespaceName, Optional<UUID>> otherSite) {
         this.otherSite = otherSite;
         this.budget = budget;
@@ -183,7 +184,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
         } catch (CloudException.Refused e) {
             Optional<Owner> other = ownership.owner();
             other.ifPresent(owner -> owners.put(record.name(), owner));
-            if (other.filter(owner -> otherSite.apply(NamespaceName.of(record.name())).filter(owner.cluster()::equals).isPresent()).isPresent()) {
+            if (other.filter(owner -> otherSite.apply(NamespaceName.of(record.name())).filter(owner.cluster()::equals)
+                    .isPresent()).isPresent()) {
                 leaveToOtherSite(record);
                 // No alarm: this one call comes too late, and the next ones only read.
                 throw new CloudException.Unavailable("target " + record.name()
@@ -301,7 +303,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
         Use plus(Use other) {
             var sum = new HashMap<>(calls.calls());
             other.calls.calls().forEach((operation, more) -> sum.merge(operation, more,
-                    (a, b) -> new CloudUsage.Calls(a.made() + b.made(), a.failed() + b.failed(), a.bytes() + b.bytes())));
+                    (a, b) -> new CloudUsage.Calls(a.made() + b.made(), a.failed() + b.failed(),
+                            a.bytes() + b.bytes())));
             return new Use(new CloudUsage(sum), held.plus(other.held),
                     new Compression.Sent(sent.before() + other.sent.before(), sent.after() + other.sent.after()));
         }
@@ -313,7 +316,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     /** The sum over all nodes that answer. */
     public Optional<Use> useInCluster(String name) {
-        return Stream.concat(Stream.of(use(name)), others.atOthers(node -> node.use(name)).stream()).flatMap(Optional::stream)
+        return Stream.concat(Stream.of(use(name)), others.atOthers(node -> node.use(name)).stream())
+                .flatMap(Optional::stream)
                 .reduce(Use::plus);
     }
 

@@ -1,6 +1,5 @@
 package io.spillway.tiering.target;
 
-import io.spillway.cluster.api.name.NamespaceName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +16,7 @@ import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.transition.Transitions.SharedPack;

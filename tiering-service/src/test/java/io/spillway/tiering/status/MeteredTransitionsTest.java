@@ -26,7 +26,8 @@ class MeteredTransitionsTest {
     Path folder;
 
     private MeteredTransitions at(Instant now) {
-        return new MeteredTransitions(journal, folder.resolve("moved-today"), Clock.fixed(now, ZoneOffset.UTC), Peers.NONE);
+        return new MeteredTransitions(journal, folder.resolve("moved-today"), Clock.fixed(now, ZoneOffset.UTC),
+                Peers.NONE);
     }
 
     @Test

@@ -135,7 +135,9 @@ public class S3Controller {
         if (tenant.isPresent()) {
             return tenant.get();
         }
-        AccountName owner = account.isEmpty() ? history.index(bucket).bucket().account() : RequestNamespace.account(account);
+        AccountName owner = account.isEmpty()
+                ? history.index(bucket).bucket().account()
+                : RequestNamespace.account(account);
         return relay.keyOf(owner, method.equals("GET") ? Action.READ_OBJECT : Action.WRITE_OBJECT,
                 key.isEmpty()
                         ? new Resource.ContainerResource(owner, bucket)

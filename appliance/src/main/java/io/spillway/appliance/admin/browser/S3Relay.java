@@ -32,9 +32,9 @@ import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
-import io.spillway.cluster.api.name.Namespace;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
 import io.spillway.gateway.s3.access.RelayedClient;
 import io.spillway.gateway.s3.auth.PresignedAddress;
@@ -83,8 +83,10 @@ final class S3Relay implements AutoCloseable {
     }
 
     URI presign(@Nullable String host, AccessKey key, Request request, Duration valid) {
-        return new PresignedAddress(facts.s3At(host), RequestNamespace.settings().map(Namespace::region).orElse(facts.configuration().s3().region())).sign(key, local(request),
-                clock.instant(), valid);
+        return new PresignedAddress(facts.s3At(host),
+                RequestNamespace.settings().map(Namespace::region).orElse(facts.configuration().s3().region()))
+                .sign(key, local(request),
+                        clock.instant(), valid);
     }
 
     /** The S3 port knows buckets without the prefix of their namespace. */

@@ -154,7 +154,8 @@ final class Ec2Machines implements RentedMachines {
                 namespace='%s'
                 namespace_region='%s'
                 port='%d'
-                %s""".formatted(address, contents.sha256(), contents.invitation(), contents.namespace(), contents.region(), contents.port(),
+                %s""".formatted(address, contents.sha256(), contents.invitation(), contents.namespace(),
+                contents.region(), contents.port(),
                 Ec2Prices.resource("first-boot.sh"));
         Instance started = eventually("starting a " + size.type(), () -> ec2.runInstances(request -> request.minCount(1)
                 .maxCount(1).imageId(image.imageId()).instanceType(size.type()).securityGroupIds(group.groupId())

@@ -142,7 +142,8 @@ final class Contents {
     }
 
     boolean equalsBase(long start, long end) {
-        return !transformed && end <= base.length() && blocks.subMap(start, end).values().stream().noneMatch(block -> block.dirty);
+        return !transformed && end <= base.length()
+                && blocks.subMap(start, end).values().stream().noneMatch(block -> block.dirty);
     }
 
     boolean needsBase() {

@@ -52,7 +52,8 @@ public final class S3Gateway implements AutoCloseable {
             StorageClasses classes, SiteDoor site, IamApi iam, RequestObserver observer,
             Clock clock)
             throws IOException, CertificateException {
-        RequestVerifier verifier = new RequestVerifier(keys, clock, new Endpoints(store.namespaces(), configuration.region(), configuration.domain()),
+        RequestVerifier verifier = new RequestVerifier(keys, clock,
+                new Endpoints(store.namespaces(), configuration.region(), configuration.domain()),
                 configuration.presignedV2());
         Optional<CertificateFiles> certificates = configuration.tls().isPresent()
                 ? Optional.of(CertificateFiles.open(configuration.tls().get().certificate(),

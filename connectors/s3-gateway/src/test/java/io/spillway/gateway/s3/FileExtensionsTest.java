@@ -181,7 +181,8 @@ class FileExtensionsTest extends OnTieredNode {
         assertThat(List.of(rename("no-get", "x"), rename("a/no-delete", "x"), rename("a/free", "no-put"),
                 renamePrefix("a/", "x/"),
                 renamePrefix("b/", "x/"), renamePrefix("c/", "x/"),
-                move("no-get", "x"), move("a/no-delete", "x"), move("a/free", "no-put"), send("PUT", "/c/no-put?updateMetadata="),
+                move("no-get", "x"), move("a/no-delete", "x"), move("a/free", "no-put"),
+                send("PUT", "/c/no-put?updateMetadata="),
                 send("PUT", "/no-get?updateMetadata=")))
                 .allMatch(answer -> answer.contains("AccessDenied"));
         assertThat(keys()).isEqualTo(before);

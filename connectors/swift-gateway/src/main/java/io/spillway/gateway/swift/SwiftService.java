@@ -146,8 +146,10 @@ public final class SwiftService implements Frontend {
         RequestContext context = new RequestContext(caller, requestId, Optional.of(client.getHostAddress()),
                 now.plus(path.object().isEmpty() ? TIMEOUT : settings.transferTimeout()),
                 new AccessRequest(List.of(), Optional.empty(), keys -> {
-                    new S3Access.Arrival(client, settings.secure(), names.store().namespaces().region(namespace, settings.region()), now).addKeys(head.headers(),
-                            keys);
+                    new S3Access.Arrival(client, settings.secure(),
+                            names.store().namespaces().region(namespace, settings.region()), now)
+                            .addKeys(head.headers(),
+                                    keys);
                     if (!caller.isAnonymous()) {
                         keys.add("s3:authType", temporary ? "REST-QUERY-STRING" : "REST-HEADER");
                     }

@@ -88,7 +88,8 @@ public final class SealedFunctions implements FunctionRows {
         if (!directory.levels().current().isAtLeast(FormatLevel.V24)) {
             throw new ObjectStoreException.UpgradeUnfinished(feature, FormatLevel.V24.number());
         }
-        Optional<SealedSite> primary = directory.site(account.namespace()).filter(site -> site.role() != SealedSite.Role.WRITES);
+        Optional<SealedSite> primary = directory.site(account.namespace())
+                .filter(site -> site.role() != SealedSite.Role.WRITES);
         if (primary.isPresent()) {
             throw ObjectStoreException.ReadOnly.follows("site " + primary.get().name());
         }

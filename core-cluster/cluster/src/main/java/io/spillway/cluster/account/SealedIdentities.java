@@ -104,7 +104,8 @@ public final class SealedIdentities {
 
     /** The other site, if it is the primary and so the place for changes. */
     public Optional<String> primaryElsewhere(AccountName account) {
-        return directory.site(account.namespace()).filter(site -> site.role() != SealedSite.Role.WRITES).map(SealedSite::name);
+        return directory.site(account.namespace()).filter(site -> site.role() != SealedSite.Role.WRITES)
+                .map(SealedSite::name);
     }
 
     /**

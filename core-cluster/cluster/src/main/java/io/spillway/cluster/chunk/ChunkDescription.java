@@ -76,7 +76,10 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
         /** For stored bytes that are written again as one body, which loses the borders of encrypted parts. */
         public Provenance ofStored(ObjectKey key, ObjectAttributes attributes) {
             return Envelope.of(attributes)
-                    .map(envelope -> envelope.nonces().isEmpty() ? encrypted(key, envelope) : with(ENCRYPTION, KEY_OMITTED)).orElse(this);
+                    .map(envelope -> envelope.nonces().isEmpty()
+                            ? encrypted(key, envelope)
+                            : with(ENCRYPTION, KEY_OMITTED))
+                    .orElse(this);
         }
 
         public Provenance perhapsEncrypted() {

@@ -627,8 +627,10 @@ public sealed interface ContainerCommand extends Command {
     record LimitContainer(ContainerRef container, Optional<Long> objects,
             Optional<Long> bytes) implements ContainerCommand {}
 
-    record RecordBackup(ContainerRef container, RemoteObject backup, long sequence, Optional<ContainerBackups.Chain> chain)
-            implements ContainerCommand {
+    record RecordBackup(ContainerRef container, RemoteObject backup, long sequence,
+            Optional<ContainerBackups.Chain> chain)
+            implements
+                ContainerCommand {
         public RecordBackup(ContainerRef container, RemoteObject backup, long sequence) {
             this(container, backup, sequence, Optional.empty());
         }
@@ -735,7 +737,9 @@ public sealed interface ContainerCommand extends Command {
      * @param move counts the bucket's moves, so that a late step of an earlier one has no effect
      */
     record Handoff(ContainerRef container, long move, Step step) implements ContainerCommand {
-        public enum Step { EXPECT, FREEZE, ADOPT, RESUME, EVICT }
+        public enum Step {
+            EXPECT, FREEZE, ADOPT, RESUME, EVICT
+        }
 
         @Override
         public FormatLevel minimumLevel() {

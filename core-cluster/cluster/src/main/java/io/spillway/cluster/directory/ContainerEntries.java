@@ -7,9 +7,9 @@ import java.util.Optional;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.name.Namespaces;
 
 /** Containers by name. Creation and removal take several commits; one that a crash cut short is driven on at start. */
 public interface ContainerEntries {

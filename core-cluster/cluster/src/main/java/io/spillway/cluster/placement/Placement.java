@@ -86,7 +86,8 @@ public final class Placement {
             sampled.choose(avoided, Stream.concat(random.ints(SAMPLE, 0, all.size()).mapToObj(all::get),
                     conscience.own().stream().filter(_ -> prefersLocal && conscience.nodes() > 1)
                             .flatMap(volume -> conscience.scoreOf(volume.id()).stream()))
-                    .filter(volume -> policy.slots().isEmpty() || volume.slots().contains(policy.slots().getFirst())).toList());
+                    .filter(volume -> policy.slots().isEmpty() || volume.slots().contains(policy.slots().getFirst()))
+                    .toList());
             int wanted = policy.security().volumes();
             if (sampled.chosen.size() == wanted && sampled.byNode.size() == Math.min(wanted, conscience.nodes())) {
                 return sampled;

@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
+import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.name.Namespace;
 import org.jspecify.annotations.Nullable;
 
 /**

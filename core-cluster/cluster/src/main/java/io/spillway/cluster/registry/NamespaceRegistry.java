@@ -3,8 +3,8 @@ package io.spillway.cluster.registry;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Namespace;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.NamespaceCommand;

@@ -138,8 +138,9 @@ public final class SealedSites {
                 : Optional.of(other.endpoints.stream().map(URI::toString)
                         .collect(Collectors.joining(BETWEEN_ENDPOINTS)));
         propose(term, "stored",
-                NamespaceCommand.pairing(namespace, Optional.of(new SealedSite(other.name, other.id, endpoint, master.seal(other.secret, PURPOSE),
-                        other.role, other.epoch, other.buckets, other.complete, other.strict))));
+                NamespaceCommand.pairing(namespace,
+                        Optional.of(new SealedSite(other.name, other.id, endpoint, master.seal(other.secret, PURPOSE),
+                                other.role, other.epoch, other.buckets, other.complete, other.strict))));
         known.now().put(namespace.value(), other);
     }
 

@@ -31,8 +31,11 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
 
     /** A conversion that was under way leaves files of two codes. */
     static List<ChunkSet> of(Conscience conscience, List<FoundChunk> files) {
-        return files.stream().collect(Collectors.groupingBy(file -> file.write() + file.code() + file.metachunkLength())).values()
-                .stream().map(same -> new ChunkSet(conscience, same.stream().sorted(Comparator.comparingInt(FoundChunk::fragment)).toList()))
+        return files.stream()
+                .collect(Collectors.groupingBy(file -> file.write() + file.code() + file.metachunkLength())).values()
+                .stream()
+                .map(same -> new ChunkSet(conscience,
+                        same.stream().sorted(Comparator.comparingInt(FoundChunk::fragment)).toList()))
                 .toList();
     }
 
@@ -44,8 +47,10 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
     Optional<String> digest() {
         int blocks = Math.ceilDiv(files.getFirst().metachunkLength(), CELL);
         ByteBuffer checksums = ByteBuffer.allocate(blocks * Integer.BYTES);
-        IntStream.range(0, blocks).forEach(block -> files.stream().filter(file -> file.fragment() == block % needed()).findFirst()
-                .ifPresent(file -> checksums.put(file.blocks().bytes(), block / needed() * Integer.BYTES, Integer.BYTES)));
+        IntStream.range(0, blocks).forEach(block -> files.stream().filter(file -> file.fragment() == block % needed())
+                .findFirst()
+                .ifPresent(
+                        file -> checksums.put(file.blocks().bytes(), block / needed() * Integer.BYTES, Integer.BYTES)));
         return checksums.hasRemaining() ? Optional.empty() : Optional.of(new BlockCrcs(checksums.array()).digest());
     }
 
@@ -70,7 +75,8 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
     /** The codec works outside the heap. */
     private void decode(ByteBuffer[] cells, BitSet present, int wanted, int width) {
         try (Arena arena = Arena.ofConfined()) {
-            ByteBuffer[] direct = Stream.of(cells).map(cell -> arena.allocate(width).asByteBuffer().put(0, cell.array(), 0, width))
+            ByteBuffer[] direct = Stream.of(cells)
+                    .map(cell -> arena.allocate(width).asByteBuffer().put(0, cell.array(), 0, width))
                     .toArray(ByteBuffer[]::new);
             ReedSolomon.of(needed(), cells.length - needed()).reconstruct(direct, present, wanted, width);
             direct[wanted].get(0, cells[wanted].array(), 0, width);
@@ -98,7 +104,8 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
         }
         if (present.cardinality() < needed()) {
             throw temporary.isPresent()
-                    ? new ObjectStoreException.Unavailable(String.valueOf(temporary.get().getMessage()), Duration.ofMinutes(1))
+                    ? new ObjectStoreException.Unavailable(String.valueOf(temporary.get().getMessage()),
+                            Duration.ofMinutes(1))
                     : new ObjectStoreException.Damaged("too few of its chunk files are intact");
         }
         return present;

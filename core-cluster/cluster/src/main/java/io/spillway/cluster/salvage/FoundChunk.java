@@ -19,8 +19,10 @@ import io.spillway.cluster.directory.BlockCrcs;
 record FoundChunk(ChunkReplica file, String write, int part, int index, int fragment, int length, BlockCrcs blocks,
         StoragePolicyName policy, Map<String, String> lines) {
     static FoundChunk of(ChunkReplica file, ChunkDescription chunk) {
-        return new FoundChunk(file, chunk.owner().write().value(), chunk.position().part(), chunk.position().metachunk(),
-                chunk.position().fragment().orElse(0), chunk.digest().length(), new BlockCrcs(chunk.digest().blocks().toBytes()),
+        return new FoundChunk(file, chunk.owner().write().value(), chunk.position().part(),
+                chunk.position().metachunk(),
+                chunk.position().fragment().orElse(0), chunk.digest().length(),
+                new BlockCrcs(chunk.digest().blocks().toBytes()),
                 chunk.policy(), chunk.provenance().lines());
     }
 

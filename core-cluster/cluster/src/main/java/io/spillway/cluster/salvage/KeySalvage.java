@@ -48,16 +48,19 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
                     copied(key, item, plan);
                 } else if (plan instanceof Plan.Version version && directory.exact(into.ref(), key, item.id())
                         .filter(copy -> differs(copy.head(), version.head(), item.backedUp())).isPresent()) {
-                    report.add(Result.PENDING, key, item.id(), "its copy has another size, metadata or lock; salvage --into another bucket");
+                    report.add(Result.PENDING, key, item.id(),
+                            "its copy has another size, metadata or lock; salvage --into another bucket");
                 } else if (directory.marker(into.ref(), key, Optional.of(item.id())).isPresent()
                         || directory.exact(into.ref(), key, item.id()).isPresent()) {
                     copied(key, item, plan);
                 } else {
                     requireReadable(plan);
-                    report.add(Result.PENDING, key, item.id(), "the new bucket has a later version; salvage --into another one");
+                    report.add(Result.PENDING, key, item.id(),
+                            "the new bucket has a later version; salvage --into another one");
                 }
             } catch (SalvagedBytes.Unreadable e) {
-                report.add(e.isTemporary() ? Result.PENDING : Result.MISSING, key, item.id(), String.valueOf(e.getMessage()));
+                report.add(e.isTemporary() ? Result.PENDING : Result.MISSING, key, item.id(),
+                        String.valueOf(e.getMessage()));
                 waiting = onTop && e.isTemporary() && !report.isForced();
             }
             onTop |= latest.equals(Optional.of(item.id()));
@@ -75,10 +78,12 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
     private Optional<VersionId> write(ObjectKey key, VersionId id, Plan plan, Optional<VersionId> current)
             throws ObjectStoreException, IOException {
         var writes = new SalvageWrites(node);
-        WriteCondition unchanged = current.<WriteCondition>map(WriteCondition.IfVersion::new).orElse(WriteCondition.IF_ABSENT);
+        WriteCondition unchanged = current.<WriteCondition>map(WriteCondition.IfVersion::new)
+                .orElse(WriteCondition.IF_ABSENT);
         if (plan instanceof Plan.Version(ObjectHead head, Instant modified, var pieces, _)) {
             try (var bytes = new SalvagedBytes(pieces, scratch)) {
-                writes.put(into, id, head, modified, unchanged, bytes, () -> head.etag().isEmpty() ? bytes.etag(head) : head.etag());
+                writes.put(into, id, head, modified, unchanged, bytes,
+                        () -> head.etag().isEmpty() ? bytes.etag(head) : head.etag());
             }
             return Optional.of(id);
         }
@@ -105,7 +110,8 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
         if (!doubts.isEmpty()) {
             report.add(Result.DOUBTFUL, key, item.id(), String.join("; ", doubts));
         } else {
-            report.add(item.backedUp() ? Result.RESTORED : Result.REBUILT, key, item.id(), "its headers, metadata, tags and lock are unknown");
+            report.add(item.backedUp() ? Result.RESTORED : Result.REBUILT, key, item.id(),
+                    "its headers, metadata, tags and lock are unknown");
         }
     }
 }

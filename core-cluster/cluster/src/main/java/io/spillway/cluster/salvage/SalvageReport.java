@@ -47,7 +47,8 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
     }
 
     synchronized SalvageStatus status() {
-        return new SalvageStatus(begun.ref(), begun.bucket(), begun.into(), begun.state(), begun.problem(), backup, Map.copyOf(counts),
+        return new SalvageStatus(begun.ref(), begun.bucket(), begun.into(), begun.state(), begun.problem(), backup,
+                Map.copyOf(counts),
                 List.copyOf(findings), begun.report(), begun.begun());
     }
 
@@ -74,10 +75,12 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
     @Override
     public void unreachable(String reason) throws IOException {
         if (begun.into().isEmpty()) {
-            throw new IOException(reason + ". The bucket keeps its name; repeat the discard when that is back, or removed as lost");
+            throw new IOException(
+                    reason + ". The bucket keeps its name; repeat the discard when that is back, or removed as lost");
         }
         if (!forced) {
-            throw new IOException(reason + ". Repeat the command when that is fixed, or add --force to go on without it");
+            throw new IOException(
+                    reason + ". Repeat the command when that is fixed, or add --force to go on without it");
         }
         skipped(reason);
     }

@@ -46,7 +46,8 @@ import io.spillway.cluster.directory.rebuild.SalvageCatalog;
 import io.spillway.cluster.store.LocalNode;
 
 /** One attempt to salvage or to discard a bucket. Every step can be repeated, and a salvage changes nothing of the lost bucket. */
-record SalvageRun(DirectoryEngine directory, LocalNode node, ContainerEntry lost, RemoteRemains remote, SalvageReport report,
+record SalvageRun(DirectoryEngine directory, LocalNode node, ContainerEntry lost, RemoteRemains remote,
+        SalvageReport report,
         Path scratch) {
     /** Volumes or keys at a time. Each key holds a stripe in memory and a metachunk in scratch space. */
     private static final int PARALLEL = 8;
@@ -73,7 +74,8 @@ record SalvageRun(DirectoryEngine directory, LocalNode node, ContainerEntry lost
             ContainerEntry into = prepare(name, backup);
             var keys = new KeySalvage(new VersionAssembler(catalog, backup, remote, node), node, into, report, scratch);
             // A default retention is suspended meanwhile, or it would lock versions that had no lock.
-            Optional<ObjectLock.Settings> locking = directory.locking(into.ref()).filter(own -> own.retention().isPresent())
+            Optional<ObjectLock.Settings> locking = directory.locking(into.ref())
+                    .filter(own -> own.retention().isPresent())
                     .or(backup::locking);
             if (locking.isPresent()) {
                 apply(new ContainerCommand.LockContainer(into.ref(), ObjectLock.Settings.PLAIN));
@@ -128,7 +130,8 @@ record SalvageRun(DirectoryEngine directory, LocalNode node, ContainerEntry lost
             Outcome.Applied _ = directory.createContainer(lost.account(), name, lost.storagePolicy(), false).applied();
         }
         ContainerEntry into = directory.findContainer(name).filter(entry -> entry.account().equals(lost.account()))
-                .orElseThrow(() -> new IOException("another account has taken the name " + name + "; choose one with --into"));
+                .orElseThrow(() -> new IOException(
+                        "another account has taken the name " + name + "; choose one with --into"));
         apply(new ContainerCommand.SetVersioning(into.ref(), Versioning.ENABLED));
         String encryption = backup.read(ContainerReads::documents).get(BucketEncryption.KIND);
         if (encryption != null) {

@@ -22,7 +22,8 @@ import io.spillway.cluster.directory.command.Cbor;
  * @param findings the first lines of the report
  * @param report the path of the whole report, and its node
  */
-public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<ContainerName> into, State state, Optional<String> problem,
+public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<ContainerName> into, State state,
+        Optional<String> problem,
         Optional<Instant> backup, Map<Result, Long> counts, List<String> findings, String report, Instant begun) {
     static final String PREFIX = "salvage/";
 
@@ -58,8 +59,10 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
     /** For the alarm that stands until the lost bucket is discarded. */
     public String summary() {
         return state == State.DONE
-                ? Stream.of(Result.values()).map(result -> count(result) + " " + result.label()).collect(Collectors.joining(", "))
-                        + ". Check bucket " + into.orElseThrow() + ", then run: spillway salvage " + bucket + " --discard"
+                ? Stream.of(Result.values()).map(result -> count(result) + " " + result.label())
+                        .collect(Collectors.joining(", "))
+                        + ". Check bucket " + into.orElseThrow() + ", then run: spillway salvage " + bucket
+                        + " --discard"
                 : problem.orElse("it is not finished; \"spillway salvage\" shows its progress");
     }
 
@@ -72,7 +75,8 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
     }
 
     public static List<SalvageStatus> all(KeptTexts texts) {
-        return texts.all(PREFIX).values().stream().map(text -> Cbor.decode(Base64.getDecoder().decode(text), SalvageStatus.class))
+        return texts.all(PREFIX).values().stream()
+                .map(text -> Cbor.decode(Base64.getDecoder().decode(text), SalvageStatus.class))
                 .toList();
     }
 }

@@ -62,7 +62,8 @@ final class SalvagedBytes implements ObjectSource, AutoCloseable {
     SalvagedBytes(List<Piece> pieces, Path scratch) throws IOException {
         this.pieces = pieces.iterator();
         this.size = pieces.stream().mapToLong(Piece::length).sum();
-        this.spool = FileChannel.open(Files.createTempFile(scratch, "spool", ""), StandardOpenOption.READ, StandardOpenOption.WRITE,
+        this.spool = FileChannel.open(Files.createTempFile(scratch, "spool", ""), StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE);
     }
 
@@ -85,7 +86,8 @@ final class SalvagedBytes implements ObjectSource, AutoCloseable {
 
     private void load(Piece piece) throws IOException {
         part = piece.part;
-        var failure = new Unreadable("no intact data was found: it was stored inline, deleted or overwritten after the backup, or is lost",
+        var failure = new Unreadable(
+                "no intact data was found: it was stored inline, deleted or overwritten after the backup, or is lost",
                 false);
         for (Source source : piece.sources) {
             try {

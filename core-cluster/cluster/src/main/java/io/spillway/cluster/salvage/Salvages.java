@@ -66,8 +66,10 @@ public final class Salvages implements AutoCloseable {
 
     public synchronized List<SalvageStatus> list() {
         Optional<SalvageStatus> live = running.map(now -> now.report.status());
-        return SalvageStatus.all(directory.texts()).stream().map(kept -> live.filter(now -> now.ref().equals(kept.ref()))
-                .orElse(kept.state() == State.RUNNING ? kept.in(State.FAILED, Optional.of(INTERRUPTED)) : kept)).toList();
+        return SalvageStatus.all(directory.texts()).stream()
+                .map(kept -> live.filter(now -> now.ref().equals(kept.ref()))
+                        .orElse(kept.state() == State.RUNNING ? kept.in(State.FAILED, Optional.of(INTERRUPTED)) : kept))
+                .toList();
     }
 
     /** @param force whether to go on without nodes, volumes and targets that do not answer */
@@ -76,13 +78,15 @@ public final class Salvages implements AutoCloseable {
         ContainerEntry lost = find(bucket);
         Optional<ContainerName> earlier = last(lost).flatMap(SalvageStatus::into);
         ContainerName into = wanted.or(() -> earlier)
-                .or(() -> Optional.of(bucket.value() + "-salvaged").filter(ContainerName::isLegalQualified).map(ContainerName::new))
+                .or(() -> Optional.of(bucket.value() + "-salvaged").filter(ContainerName::isLegalQualified)
+                        .map(ContainerName::new))
                 .orElseThrow(() -> new RefusedException("name the new bucket with --into"));
         if (directory.findContainer(into).isPresent() && !earlier.equals(Optional.of(into))) {
             throw new RefusedException("bucket " + into + " exists; name a new one with --into");
         }
         if (directory.site(bucket.namespace()).filter(site -> site.role() != SealedSite.Role.WRITES).isPresent()) {
-            throw new RefusedException("this site is the secondary, and cannot create a bucket; the primary has the data");
+            throw new RefusedException(
+                    "this site is the secondary, and cannot create a bucket; the primary has the data");
         }
         return start(lost, Optional.of(into), force, targets, State.DONE, run -> run.salvage(into));
     }
@@ -95,7 +99,8 @@ public final class Salvages implements AutoCloseable {
         if (!force && last(lost).filter(last -> last.into().isEmpty() || last.state() == State.DONE
                 && last.count(Result.PENDING) + last.count(Result.SKIPPED) == 0
                 && last.into().flatMap(directory::findContainer).isPresent()).isEmpty()) {
-            throw new RefusedException("bucket " + bucket + " may have data that is not salvaged; salvage it first, or add --force");
+            throw new RefusedException(
+                    "bucket " + bucket + " may have data that is not salvaged; salvage it first, or add --force");
         }
         if (!force && directory.site(bucket.namespace()).isPresent()) {
             throw new RefusedException("the other site may have a complete copy of bucket " + bucket
@@ -117,32 +122,41 @@ public final class Salvages implements AutoCloseable {
         return list().stream().filter(status -> status.ref().equals(lost.ref())).findFirst();
     }
 
-    private SalvageStatus start(ContainerEntry lost, Optional<ContainerName> into, boolean force, RemoteRemains.Finder targets,
+    private SalvageStatus start(ContainerEntry lost, Optional<ContainerName> into, boolean force,
+            RemoteRemains.Finder targets,
             State end, Task task) throws RefusedException, ObjectStoreException, IOException {
         Outcome abandoned = directory.propose(new ContainerCommand.AbandonFile(lost.ref(), force));
         if (abandoned instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
-            throw new RefusedException("bucket " + lost.name() + " is not lost: a node has its metadata, or does not answer and may"
+            throw new RefusedException("bucket " + lost.name()
+                    + " is not lost: a node has its metadata, or does not answer and may"
                     + " have it. Start all nodes, or remove those that are gone for good. If its database is damaged everywhere but"
                     + " still opens, --force gives it up permanently");
         }
         Outcome.Applied _ = abandoned.applied();
         // The new bucket takes its place in the account's quota.
         Outcome.Applied _ = directory.propose(new NamespaceCommand.CountUsage(List.of(
-                new NamespaceCommand.Count(lost.ref(), lost.account(), Usage.NONE, Optional.of(new OpenUploads(0, 0)))))).applied();
+                new NamespaceCommand.Count(lost.ref(), lost.account(), Usage.NONE,
+                        Optional.of(new OpenUploads(0, 0))))))
+                .applied();
         for (SalvageStatus old : list()) {
             if (directory.findContainer(old.ref()).isEmpty()) {
                 directory.texts().forget(SalvageStatus.PREFIX + old.bucket().value());
             }
         }
         Path scratch = Files.createDirectories(folder.resolve("scratch"));
-        Path file = folder.resolve(lost.ref().value().substring(0, 16) + (into.isPresent() ? "-salvage.txt" : "-discard.txt"));
-        var begun = new SalvageStatus(lost.ref(), lost.name(), into, State.RUNNING, Optional.empty(), Optional.empty(), Map.of(),
-                List.of(), file + " on node " + node.settings().node(), node.clock().instant().truncatedTo(ChronoUnit.MILLIS));
+        Path file = folder
+                .resolve(lost.ref().value().substring(0, 16) + (into.isPresent() ? "-salvage.txt" : "-discard.txt"));
+        var begun = new SalvageStatus(lost.ref(), lost.name(), into, State.RUNNING, Optional.empty(), Optional.empty(),
+                Map.of(),
+                List.of(), file + " on node " + node.settings().node(),
+                node.clock().instant().truncatedTo(ChronoUnit.MILLIS));
         begun.store(directory.texts());
         var report = new SalvageReport(begun, force, file);
         var run = new SalvageRun(directory, node, lost,
-                targets.of(new RemoteRemains.Bucket(lost.ref(), lost.account(), lost.name(), lost.created()), report), report, scratch);
-        running = Optional.of(new Running(Thread.ofPlatform().name("salvage").daemon().start(() -> run(run, task, end)), report));
+                targets.of(new RemoteRemains.Bucket(lost.ref(), lost.account(), lost.name(), lost.created()), report),
+                report, scratch);
+        running = Optional
+                .of(new Running(Thread.ofPlatform().name("salvage").daemon().start(() -> run(run, task, end)), report));
         return begun;
     }
 

@@ -47,11 +47,14 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
     List<SalvageCatalog.Item> history(ObjectKey key) {
         List<SalvageCatalog.Item> items = catalog.items(key);
         Set<List<String>> uploads = items.stream().filter(item -> !item.backedUp())
-                .map(item -> parts(item.id()).tailMap(1).values().stream().flatMap(part -> byIndex(part).values().stream())
+                .map(item -> parts(item.id()).tailMap(1).values().stream()
+                        .flatMap(part -> byIndex(part).values().stream())
                         .map(files -> sets(files).getFirst().digest().orElse("")).toList())
                 .filter(digests -> !digests.isEmpty()).collect(Collectors.toSet());
         return items.stream().filter(item -> item.backedUp() || !chunks(item.id().value()).isEmpty()
-                || !uploads.contains(packed(item.id()).values().stream().map(same -> same.getFirst().digest()).toList())).toList();
+                || !uploads
+                        .contains(packed(item.id()).values().stream().map(same -> same.getFirst().digest()).toList()))
+                .toList();
     }
 
     Plan plan(ObjectKey key, SalvageCatalog.Item item) {
@@ -61,7 +64,9 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
                     .orElseGet(() -> fromBackup(backup.read(reads -> reads.exact(key, item.id())).orElseThrow()));
         }
         SortedMap<Integer, List<FoundChunk>> parts = parts(item.id());
-        return packed(item.id()).isEmpty() ? fromChunks(key, item.id(), parts) : fromPacks(key, item.id(), parts.getOrDefault(0, List.of()));
+        return packed(item.id()).isEmpty()
+                ? fromChunks(key, item.id(), parts)
+                : fromPacks(key, item.id(), parts.getOrDefault(0, List.of()));
     }
 
     /** Since the backup, repair may have moved the chunks, a recall may have written new ones, and a pack may have been rewritten. */
@@ -79,7 +84,8 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
                 ofWrite = byIndex(chunks(writes.get(index)));
             }
             List<Source> sources = sources(Stream.concat(ofWrite.getOrDefault(index - first, List.of()).stream(),
-                    recalled.getOrDefault(index, List.of()).stream()).distinct().toList(), packed.getOrDefault(index, List.of()));
+                    recalled.getOrDefault(index, List.of()).stream()).distinct().toList(),
+                    packed.getOrDefault(index, List.of()));
             sources.add(out -> new SalvageWrites(node).read(row, out));
             pieces.add(new Piece(0, row.length(), Optional.of(row.blocks()), sources));
         }
@@ -88,8 +94,10 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
 
     private Plan fromPacks(ObjectKey key, VersionId id, List<FoundChunk> chunks) {
         var local = byIndex(chunks);
-        List<Piece> pieces = packed(id).values().stream().map(same -> new Piece(0, same.getFirst().length(), Optional.empty(),
-                sources(local.getOrDefault(same.getFirst().index(), List.of()), same))).toList();
+        List<Piece> pieces = packed(id).values().stream()
+                .map(same -> new Piece(0, same.getFirst().length(), Optional.empty(),
+                        sources(local.getOrDefault(same.getFirst().index(), List.of()), same)))
+                .toList();
         return version(key, id, chunks.stream().limit(1).toList(), pieces, new TreeSet<>());
     }
 
@@ -103,33 +111,39 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
             if (parts.lastKey() != parts.size()) {
                 doubts.add("its part numbers have gaps, so parts may be missing");
             }
-            doubts.add("it is unknown whether its upload was completed, and with just these " + parts.size() + " parts");
+            doubts.add(
+                    "it is unknown whether its upload was completed, and with just these " + parts.size() + " parts");
         }
         List<Piece> pieces = new ArrayList<>();
         for (List<FoundChunk> part : parts.values()) {
             if (!isWhole(part)) {
-                return new Plan.Impossible(SalvageStatus.Result.MISSING, "some of its chunks are missing; its write may never have finished");
+                return new Plan.Impossible(SalvageStatus.Result.MISSING,
+                        "some of its chunks are missing; its write may never have finished");
             }
             if (part.getFirst().line("size").isEmpty()) {
                 doubts.add("its size was not recorded, so its end may be missing");
             }
-            byIndex(part).values().forEach(files -> pieces.add(new Piece(files.getFirst().part(), files.getFirst().metachunkLength(),
-                    Optional.empty(), sources(files, List.of()))));
+            byIndex(part).values()
+                    .forEach(files -> pieces.add(new Piece(files.getFirst().part(), files.getFirst().metachunkLength(),
+                            Optional.empty(), sources(files, List.of()))));
         }
         return version(key, id, parts.values().stream().map(List::getFirst).toList(), pieces, doubts);
     }
 
     /** @param samples a chunk of each part; none if only a pack has the version */
-    private Plan version(ObjectKey key, VersionId id, List<FoundChunk> samples, List<Piece> pieces, Set<String> doubts) {
+    private Plan version(ObjectKey key, VersionId id, List<FoundChunk> samples, List<Piece> pieces,
+            Set<String> doubts) {
         List<String> sealed = samples.stream().flatMap(chunk -> chunk.line(Provenance.ENCRYPTION).stream()).toList();
         Optional<Envelope> envelope = Optional.empty();
         if (sealed.contains(Provenance.KEY_OMITTED)) {
-            return new Plan.Impossible(SalvageStatus.Result.MISSING, "it is encrypted, and its key was only in the lost metadata");
+            return new Plan.Impossible(SalvageStatus.Result.MISSING,
+                    "it is encrypted, and its key was only in the lost metadata");
         } else if (samples.isEmpty() || sealed.contains(Provenance.UNKNOWN)) {
             doubts.add(MAYBE_CIPHERTEXT);
         } else if (!sealed.isEmpty()) {
             envelope = Optional.of(Envelope.parse(sealed.getFirst())
-                    .withNonces(sealed.stream().map(text -> Envelope.parse(text).nonces()).collect(Collectors.joining())));
+                    .withNonces(
+                            sealed.stream().map(text -> Envelope.parse(text).nonces()).collect(Collectors.joining())));
         }
         var upload = backup.read(reads -> reads.upload(new UploadId(id.value()))).map(entry -> entry.head());
         SortedMap<Integer, Long> sizes = new TreeMap<>();
@@ -137,7 +151,9 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
         var head = new ObjectHead(key, pieces.stream().mapToLong(Piece::length).sum(), "",
                 Envelope.replace(upload.map(begun -> begun.attributes()).orElse(ObjectAttributes.NONE), envelope),
                 upload.map(begun -> begun.tags()).orElse(Tags.NONE), List.of(),
-                samples.isEmpty() ? node.settings().policies().standard(node.conscience().nodes()) : samples.getFirst().policy(),
+                samples.isEmpty()
+                        ? node.settings().policies().standard(node.conscience().nodes())
+                        : samples.getFirst().policy(),
                 List.copyOf(sizes.tailMap(1).values()));
         return new Plan.Version(head, id.written(), pieces, doubts);
     }
@@ -146,15 +162,19 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
     private SortedMap<Integer, List<FoundChunk>> parts(VersionId id) {
         SortedMap<Integer, List<FoundChunk>> parts = new TreeMap<>();
         chunks(id.value()).stream()
-                .collect(Collectors.groupingBy(chunk -> chunk.write() + chunk.part(), TreeMap::new, Collectors.toList())).values()
-                .forEach(write -> parts.merge(write.getFirst().part(), write, (earlier, later) -> isWhole(later) ? later : earlier));
+                .collect(
+                        Collectors.groupingBy(chunk -> chunk.write() + chunk.part(), TreeMap::new, Collectors.toList()))
+                .values()
+                .forEach(write -> parts.merge(write.getFirst().part(), write,
+                        (earlier, later) -> isWhole(later) ? later : earlier));
         return parts;
     }
 
     private static boolean isWhole(List<FoundChunk> write) {
         var metachunks = byIndex(write);
         long size = metachunks.values().stream().mapToLong(files -> files.getFirst().metachunkLength()).sum();
-        return metachunks.lastKey() == metachunks.size() - 1 && write.getFirst().line("size").map(Long::parseLong).orElse(size) == size;
+        return metachunks.lastKey() == metachunks.size() - 1
+                && write.getFirst().line("size").map(Long::parseLong).orElse(size) == size;
     }
 
     private List<FoundChunk> chunks(String id) {

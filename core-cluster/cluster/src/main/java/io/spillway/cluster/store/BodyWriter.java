@@ -165,7 +165,8 @@ final class BodyWriter {
      */
     private boolean isInline(Order order, int bytes) {
         return bytes <= node.settings().inlineBytes() && order.part() == 0
-                && order.policy().policy().asCopies(node.conscience().nodes()).security().volumes() <= Math.min(node.conscience().nodes(), GroupPlanner.GROUP_SIZE)
+                && order.policy().policy().asCopies(node.conscience().nodes()).security().volumes() <= Math
+                        .min(node.conscience().nodes(), GroupPlanner.GROUP_SIZE)
                 && node.inlineRoom().getAsBoolean();
     }
 

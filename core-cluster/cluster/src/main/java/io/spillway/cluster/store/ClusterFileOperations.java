@@ -172,7 +172,8 @@ final class ClusterFileOperations implements FileOperations {
         ContainerEntry container = access.enter(context.needing("s3:DeleteObject"), Action.DELETE_OBJECT,
                 ObjectRef.current(source.container(), source.key())).container();
         if (!node.directory().levels().current().isAtLeast(FormatLevel.V24)) {
-            throw new ObjectStoreException.CopyRequired("moves are off until the operator runs spillway upgrade finish");
+            throw new ObjectStoreException.CopyRequired(
+                    "moves are off until the operator runs spillway upgrade finish");
         }
         return (commit, copied) -> new ContainerCommand.MoveObject(commit,
                 new ContainerCommand.DeleteObject(container.ref(), source.key(), Optional.empty(),

@@ -60,8 +60,10 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
         NamespaceName name = bucket.namespace();
         return name.isDefault()
                 ? settings.policies()
-                : settings.policies().of(directory.namespaces().find(name).orElseThrow(() -> new ObjectStoreException.Damaged(
-                        "the settings of namespace " + name + " are missing; set them with: spillway namespace create")));
+                : settings.policies()
+                        .of(directory.namespaces().find(name).orElseThrow(() -> new ObjectStoreException.Damaged(
+                                "the settings of namespace " + name
+                                        + " are missing; set them with: spillway namespace create")));
     }
 
     Proposals proposals() {

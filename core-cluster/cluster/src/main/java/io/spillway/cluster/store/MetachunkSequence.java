@@ -44,7 +44,8 @@ final class MetachunkSequence implements AutoCloseable {
     MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write, OptionalLong size) {
         this.size = size.orElse(Long.MAX_VALUE);
         Provenance sized = size.isPresent() ? order.provenance().withSize(size.getAsLong()) : order.provenance();
-        this.provenance = order.key().map(key -> sized.encrypted(write.key(), key.envelope().withNonces(key.nonce()))).orElse(sized);
+        this.provenance = order.key().map(key -> sized.encrypted(write.key(), key.envelope().withNonces(key.nonce())))
+                .orElse(sized);
         this.node = node;
         metachunkBytes = node.settings().metachunkBytes();
         this.order = order;

@@ -143,7 +143,8 @@ public final class RecalledChunks implements LocalChunks {
             copy(bytes, writer, known.length());
             Metachunk stored = writer.seal(
                     new MetachunkWriter.Place(owner, new ChunkPosition(0, metachunk), policy.name(), known.offset(),
-                            Provenance.of(generation.version()).withSize(generation.length()).ofStored(generation.key(), version.head().attributes())));
+                            Provenance.of(generation.version()).withSize(generation.length()).ofStored(generation.key(),
+                                    version.head().attributes())));
             if (stored.length() != known.length() || !stored.blocks().equals(known.blocks())) {
                 new LocalReplicas(node.conscience()).delete(LocalReplicas.of(stored.location()));
                 throw new ObjectStoreException.Damaged("the bytes brought back for metachunk " + metachunk + " of "

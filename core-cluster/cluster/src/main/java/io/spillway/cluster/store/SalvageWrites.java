@@ -38,24 +38,31 @@ public record SalvageWrites(LocalNode node) {
         ByteBuffer buffer = ByteBuffer.allocate(BlockChecksums.BLOCK_BYTES);
         try (MetachunkReader reader = new MetachunkReader(node, metachunk)) {
             for (long at = 0; at < metachunk.length(); at += buffer.position()) {
-                out.write(buffer.array(), 0, reader.read(at, (int) (metachunk.length() - at), metachunk.length(), buffer.clear()));
+                out.write(buffer.array(), 0,
+                        reader.read(at, (int) (metachunk.length() - at), metachunk.length(), buffer.clear()));
             }
         }
     }
 
     /** @param etag asked once the bytes have been read */
-    public void put(ContainerEntry bucket, VersionId version, ObjectHead head, Instant modified, WriteCondition condition,
+    public void put(ContainerEntry bucket, VersionId version, ObjectHead head, Instant modified,
+            WriteCondition condition,
             ObjectSource bytes, Supplier<String> etag) throws ObjectStoreException, IOException {
         RequestContext context = context();
         StoragePolicies.Chosen policy = node.storagePolicy(bucket.name(), head.storagePolicy());
         try (PendingWrite write = new PendingWrite(node, context, bucket, WriteId.of(node.newVersion()), head.key())) {
-            BodyWriter.Body _ = new BodyWriter(node).write(context, bytes, new BodyWriter.Order(policy, 0, Set.of(), Long.MAX_VALUE,
-                    Provenance.of(version).ofStored(head.key(), head.attributes()), Optional.empty()), write);
-            var stored = new ObjectHead(head.key(), head.size(), etag.get(), head.attributes(), head.tags(), head.checksums(),
+            BodyWriter.Body _ = new BodyWriter(node).write(context, bytes,
+                    new BodyWriter.Order(policy, 0, Set.of(), Long.MAX_VALUE,
+                            Provenance.of(version).ofStored(head.key(), head.attributes()), Optional.empty()),
+                    write);
+            var stored = new ObjectHead(head.key(), head.size(), etag.get(), head.attributes(), head.tags(),
+                    head.checksums(),
                     policy.name(), head.partSizes(), head.lock());
             Outcome.Applied _ = write.commit(Origin.Way.DIRECT,
-                    new ContainerCommand.ImportObject(new ContainerCommand.CommitObject(bucket.ref(), write.id(), version, stored,
-                            write.unstaged(), condition, node.settings().graces()), modified),
+                    new ContainerCommand.ImportObject(
+                            new ContainerCommand.CommitObject(bucket.ref(), write.id(), version, stored,
+                                    write.unstaged(), condition, node.settings().graces()),
+                            modified),
                     Subject.of(bucket.name(), head.key(), condition));
         }
     }
@@ -63,7 +70,8 @@ public record SalvageWrites(LocalNode node) {
     public void mark(ContainerEntry bucket, ObjectKey key, VersionId marker, Instant modified, WriteCondition condition)
             throws ObjectStoreException {
         node.proposals().apply(context(),
-                new ContainerCommand.ImportMarker(bucket.ref(), key, marker, modified, condition, node.settings().graces()),
+                new ContainerCommand.ImportMarker(bucket.ref(), key, marker, modified, condition,
+                        node.settings().graces()),
                 Subject.of(bucket.name(), key, condition));
     }
 }

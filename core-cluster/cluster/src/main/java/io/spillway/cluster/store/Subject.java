@@ -37,7 +37,8 @@ record Subject(ContainerName container, Optional<ObjectKey> key, Optional<Versio
 
     ObjectStoreException refused(Refusal refusal) {
         return switch (refusal) {
-            case Refusal.NamespaceConflict(String reason) -> new ObjectStoreException.Unavailable(reason, Duration.ofSeconds(1));
+            case Refusal.NamespaceConflict(String reason) ->
+                new ObjectStoreException.Unavailable(reason, Duration.ofSeconds(1));
             case Refusal.NoSuchContainer _ -> new ObjectStoreException.NoSuchContainer(container);
             case Refusal.NameTaken _ -> new ObjectStoreException.ContainerExists(container, false);
             case Refusal.Following _ -> new ObjectStoreException.Unavailable(

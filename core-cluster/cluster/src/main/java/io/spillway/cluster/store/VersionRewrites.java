@@ -44,7 +44,8 @@ public final class VersionRewrites {
         ContainerEntry container = access.enter(context, Authoriser.Action.WRITE_OBJECT, bucket, head.key());
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
-            BodyWriter.Body _ = bodies.write(context, ciphertext, order(container.name(), head, version, Optional.empty()), write);
+            BodyWriter.Body _ = bodies.write(context, ciphertext,
+                    order(container.name(), head, version, Optional.empty()), write);
             // The compact encoding of a plain commit has no room for the nonces of 10,000 parts.
             Outcome.Applied _ = write.commit(Origin.Way.DIRECT,
                     new ContainerCommand.ImportObject(commit(write, version, head, condition), node.clock().instant()),

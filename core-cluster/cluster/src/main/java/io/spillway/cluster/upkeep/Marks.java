@@ -46,8 +46,10 @@ public final class Marks {
                 .filter(node -> conscience.mark(node).filter(mark::equals).isPresent()).collect(Collectors.toSet());
         Set<String> avoided = new HashSet<>(marked.apply(new Mark.Locked(0)));
         // A node whose location is not known yet would seem far from all others.
-        nodes.stream().filter(node -> node.facts().equals(NodeFacts.NOTHING)).forEach(node -> avoided.add(node.node().toString()));
+        nodes.stream().filter(node -> node.facts().equals(NodeFacts.NOTHING))
+                .forEach(node -> avoided.add(node.node().toString()));
         return new GroupPlanner.Conditions(marked.apply(new Mark.Draining(true)), avoided,
-                nodes.stream().collect(Collectors.toMap(node -> node.node().toString(), node -> node.facts().location())));
+                nodes.stream()
+                        .collect(Collectors.toMap(node -> node.node().toString(), node -> node.facts().location())));
     }
 }

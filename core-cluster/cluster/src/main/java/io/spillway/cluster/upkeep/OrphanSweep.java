@@ -88,7 +88,8 @@ public final class OrphanSweep {
             return Verdict.OWNED;
         }
         // A group can be recovered while a sweep runs.
-        if (Stream.concat(restored.stream(), RestoreLosses.publishedAt(directory.texts()).stream()).anyMatch(chunk.sealed()::isBefore)) {
+        if (Stream.concat(restored.stream(), RestoreLosses.publishedAt(directory.texts()).stream())
+                .anyMatch(chunk.sealed()::isBefore)) {
             return Verdict.UNEXPLAINED;
         }
         return state == WriteState.ABANDONED ? Verdict.ORPHAN : abandoned(owner);

@@ -113,7 +113,7 @@ public final class OtherNodes implements AutoCloseable {
                 Other other = others.compute(node, (_, known) -> at(address, node, known));
                 if (due.contains(node) || other.isSuspect) {
                     // A node that has just joined is asked at once, or writes would lack its volumes until the next round.
-                other.askAside(hasJoined ? FIRST_ANSWER : Duration.ZERO);
+                    other.askAside(hasJoined ? FIRST_ANSWER : Duration.ZERO);
                 } else {
                     other.heard = System.nanoTime();
                 }
@@ -253,7 +253,8 @@ public final class OtherNodes implements AutoCloseable {
             isHungUp = false;
             isSuspect = false;
             note(1 + answer.volumes().values().stream()
-                    .mapToInt(volume -> (volume.volume() + " " + volume.state() + (volume.freeBytes() > 0)).hashCode()).sum());
+                    .mapToInt(volume -> (volume.volume() + " " + volume.state() + (volume.freeBytes() > 0)).hashCode())
+                    .sum());
             answer.volumes().keySet().forEach(id -> volumes.computeIfAbsent(id,
                     _ -> new OtherNodeVolume(id, node, client, () -> status(id), buffers)));
             if (answer.absent().isEmpty()) {
@@ -266,7 +267,8 @@ public final class OtherNodes implements AutoCloseable {
             isWithoutThis = words.contains(UNREACHED);
             if (words.contains("=")) {
                 others.values().stream().filter(other -> words.contains(other.node + "=")
-                        && !words.contains(other.node + "=" + other.digest + ";")).forEach(other -> other.isSuspect = true);
+                        && !words.contains(other.node + "=" + other.digest + ";"))
+                        .forEach(other -> other.isSuspect = true);
             }
             if (words.contains(IN_USE)) {
                 clients.noteElsewhere();
@@ -311,10 +313,10 @@ public final class OtherNodes implements AutoCloseable {
         try {
             others.values().stream().gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, other -> other.reads(applied)))
                     .flatMap(String::lines).map(line -> line.split(" ", 4))
-                        .forEach(words -> all.merge(
-                                new ChunkReplica(new ChunkId(words[0]), new NodeId(UUID.fromString(words[1])),
-                                        new VolumeId(UUID.fromString(words[2]))),
-                                Long.parseLong(words[3]), Math::max));
+                    .forEach(words -> all.merge(
+                            new ChunkReplica(new ChunkId(words[0]), new NodeId(UUID.fromString(words[1])),
+                                    new VolumeId(UUID.fromString(words[2]))),
+                            Long.parseLong(words[3]), Math::max));
         } catch (UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -327,7 +329,8 @@ public final class OtherNodes implements AutoCloseable {
     }
 
     /** Answers {@link #FOR_LEADER}. */
-    public static void tellLeader(NodeCall call, Conscience conscience, ClientUse clients, String news) throws IOException {
+    public static void tellLeader(NodeCall call, Conscience conscience, ClientUse clients, String news)
+            throws IOException {
         String words = (call.caller().map(conscience::reaches).orElse(true) ? "" : UNREACHED) + " "
                 + (clients.isRecentHere() ? IN_USE : "") + " " + news;
         call.answer(200, words.getBytes(StandardCharsets.US_ASCII));

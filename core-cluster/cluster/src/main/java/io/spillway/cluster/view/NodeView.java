@@ -106,7 +106,8 @@ public final class NodeView implements ClusterView {
     }
 
     private List<DamageReport> damages(Optional<Damage> standstill) {
-        return Stream.of(standstill.or(directory::standstillElsewhere).stream().map(stands -> report("the directory", stands)),
+        return Stream.of(
+                standstill.or(directory::standstillElsewhere).stream().map(stands -> report("the directory", stands)),
                 stoppedGroups(),
                 directory.wrongClock().stream().map(wrong -> report("the clock", wrong)),
                 directory.namespaceDamages().stream().map(damage -> report("the directory", damage)),
@@ -126,8 +127,10 @@ public final class NodeView implements ClusterView {
                                 + " cannot be read or rebuilt until a failed disk or node returns. If a disk is lost for good, run"
                                 + " \"spillway services lost VOLUME\"; then \"spillway lost\" names the objects",
                                 pass.begun(), 1)),
-                SalvageStatus.all(directory.texts()).stream().filter(salvage -> directory.findContainer(salvage.ref()).isPresent())
-                        .map(salvage -> new DamageReport("salvage of bucket " + salvage.bucket(), salvage.summary(), salvage.begun(), 1)),
+                SalvageStatus.all(directory.texts()).stream()
+                        .filter(salvage -> directory.findContainer(salvage.ref()).isPresent())
+                        .map(salvage -> new DamageReport("salvage of bucket " + salvage.bucket(), salvage.summary(),
+                                salvage.begun(), 1)),
                 directory.damages().entrySet().stream()
                         .map(met -> report("bucket " + nameOf(met.getKey()), met.getValue())))
                 .flatMap(reports -> reports).sorted(Comparator.comparing(DamageReport::subject)).toList();
@@ -136,7 +139,8 @@ public final class NodeView implements ClusterView {
     private Stream<DamageReport> stoppedGroups() {
         GroupMap map = directory.groups().map();
         List<Integer> stopped = map.groups().stream().skip(1).filter(group -> !group.forming()
-                && map.tolerance(group, node -> conscience.reaches(GroupMember.nodeOf(node))) < 0).map(GroupMap.Group::id).toList();
+                && map.tolerance(group, node -> conscience.reaches(GroupMember.nodeOf(node))) < 0)
+                .map(GroupMap.Group::id).toList();
         stoppedSince.keySet().retainAll(stopped);
         return stopped.stream().map(id -> new DamageReport("directory group " + id,
                 "it has no quorum, so its buckets are unavailable. Start its nodes, which \"spillway cluster groups\" names."

@@ -239,13 +239,16 @@ class PlacementTest {
 
     @Test
     void amongThousandsOfVolumesWritesSpreadAndFindTheLastFreeOnes() throws Exception {
-        Placement spacious = over(Stream.generate(() -> new StatusOnlyVolume(100, 50)).limit(3000).toArray(StatusOnlyVolume[]::new));
+        Placement spacious = over(
+                Stream.generate(() -> new StatusOnlyVolume(100, 50)).limit(3000).toArray(StatusOnlyVolume[]::new));
         Set<ChunkVolume> chosen = new HashSet<>();
         for (int i = 0; i < 200; i++) {
             chosen.addAll(spacious.place(TWO, Set.of()));
         }
         assertThat(chosen).hasSizeGreaterThan(350);
-        assertThat(over(Stream.concat(Stream.generate(() -> new StatusOnlyVolume(100, 0)).limit(3000), Stream.of(empty, fuller))
-                .toArray(StatusOnlyVolume[]::new)).place(TWO, Set.of())).containsExactlyInAnyOrder(empty, fuller);
+        assertThat(over(
+                Stream.concat(Stream.generate(() -> new StatusOnlyVolume(100, 0)).limit(3000), Stream.of(empty, fuller))
+                        .toArray(StatusOnlyVolume[]::new))
+                .place(TWO, Set.of())).containsExactlyInAnyOrder(empty, fuller);
     }
 }

@@ -1,6 +1,5 @@
 package io.spillway.tiering.target.admin;
 
-import io.spillway.cluster.api.name.NamespaceName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -28,6 +27,7 @@ import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -298,7 +298,8 @@ public final class TargetAdministration {
     }
 
     /** Those that were named before may be gone since. */
-    private String accounts(String target, Map<String, String> settings, Map<String, String> before) throws TierException {
+    private String accounts(String target, Map<String, String> settings, Map<String, String> before)
+            throws TierException {
         String checked = TargetRequest.checkedAccounts(settings);
         Set<String> unknown = TargetRequest.accounts(settings);
         unknown.removeAll(TargetRequest.accounts(before));

@@ -68,7 +68,8 @@ public final class Acls {
         return acl;
     }
 
-    public static void requireGrantees(NamespaceName namespace, Acl.Request asked, Containers containers) throws S3Exception {
+    public static void requireGrantees(NamespaceName namespace, Acl.Request asked, Containers containers)
+            throws S3Exception {
         if (asked instanceof Acl.Explicit(List<Acl.Grant> grants)) {
             for (Acl.Grant grant : grants) {
                 if (!grant.isGroup() && !(namespace.contains(grant.grantee())

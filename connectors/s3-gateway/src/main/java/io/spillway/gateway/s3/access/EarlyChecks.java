@@ -51,7 +51,9 @@ public final class EarlyChecks {
         }
         if (call.headers().has("x-amz-source-expected-bucket-owner")) {
             requireOwner(call, "x-amz-source-expected-bucket-owner", containers
-                    .configuration(CopySource.parse(call.header("x-amz-copy-source").orElse("")).container().in(call.namespace())).owner());
+                    .configuration(CopySource.parse(call.header("x-amz-copy-source").orElse("")).container()
+                            .in(call.namespace()))
+                    .owner());
         }
         if (exists && call.path().ofKey().isEmpty() && call.operation().method().equals("PUT")) {
             containers.statContainer(call.context(), call.bucket());

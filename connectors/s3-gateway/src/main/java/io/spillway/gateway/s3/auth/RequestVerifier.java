@@ -217,7 +217,8 @@ public final class RequestVerifier {
 
     /** The namespace of the key that a request names, unverified. Only for CORS, which precedes any signature. */
     public NamespaceName claimedNamespace(RequestHead head) {
-        return claimedNamespace(head, head.query().get("X-Amz-Credential").or(() -> head.query().get(SignatureV2.KEY_ID))
+        return claimedNamespace(head, head.query().get("X-Amz-Credential")
+                .or(() -> head.query().get(SignatureV2.KEY_ID))
                 .or(() -> head.headers().get("authorization").map(text -> text.replaceFirst("^.*?Credential=", "")))
                 .orElse("").split("/", 2)[0]);
     }

@@ -104,7 +104,8 @@ public final class PostForm implements BodyReader {
         if (redirect.isPresent()) {
             String[] url = redirect.get().toASCIIString().split("#", 2);
             return S3Response.of(303, put.headers()).with("location",
-                    url[0] + (url[0].contains("?") ? "&" : "?") + "bucket=" + path.bucket().local() + "&key=" + key + "&etag="
+                    url[0] + (url[0].contains("?") ? "&" : "?") + "bucket=" + path.bucket().local() + "&key=" + key
+                            + "&etag="
                             + PercentCoding.encode(etag) + (url.length > 1 ? "#" + url[1] : ""));
         }
         String location = scheme + "://" + request.head().headers().get("host").orElse("")

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 
 import io.spillway.cluster.api.name.AccountName;
-import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.name.Namespaces;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.body.HeapBudget;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;

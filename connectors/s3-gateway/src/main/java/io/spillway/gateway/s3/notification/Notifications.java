@@ -124,7 +124,8 @@ public final class Notifications {
         if (id.length() > MAX_ID) {
             throw S3Exception.invalidArgument("Id", id, "An Id has at most " + MAX_ID + " characters");
         }
-        return new NotificationRule(id, kind, arn, namespace.qualify(webhook(arn)), events, affixes.prefix, affixes.suffix);
+        return new NotificationRule(id, kind, arn, namespace.qualify(webhook(arn)), events, affixes.prefix,
+                affixes.suffix);
     }
 
     private static String event(String name) throws S3Exception {

@@ -106,7 +106,7 @@ public enum S3Operation {
     UPLOAD_PART_COPY("PUT", Level.KEY, Parts.COPY_SOURCE + " uploadId partNumber", "",
             Parts.PART_COPY + Parts.REPEATED + Parts.NEW_UPLOAD), //
     UPLOAD_PART("PUT", Level.KEY, "uploadId partNumber", "", Parts.BODY + Parts.REPEATED + Parts.NEW_UPLOAD), //
-    COPY_OBJECT("PUT", Level.KEY, Parts.COPY_SOURCE, "", 
+    COPY_OBJECT("PUT", Level.KEY, Parts.COPY_SOURCE, "",
             Parts.COPY + Parts.ATTRIBUTES + Parts.WRITE_CONDITIONS + " x-spillway-delete-source"), //
     PUT_OBJECT("PUT", Level.KEY, "", "", Parts.BODY + Parts.ATTRIBUTES + Parts.WRITE_CONDITIONS + Parts.NEW_UPLOAD), //
     RESTORE_OBJECT("POST", Level.KEY, "restore", "versionId", Parts.BODY), //

@@ -149,7 +149,8 @@ public final class AccessLogs implements RequestObserver {
         String time = TIME.format(eventTime ? partition.day : clock.instant());
         String folder = partitioned.isEmpty()
                 ? ""
-                : "%s/%s/%s/%s/".formatted(source.owner, delivery.namespaces().region(source.bucket.namespace(), region), source.bucket.local(),
+                : "%s/%s/%s/%s/".formatted(source.owner,
+                        delivery.namespaces().region(source.bucket.namespace(), region), source.bucket.local(),
                         time.substring(0, 10).replace('-', '/'));
         return source.logging.required("TargetPrefix") + folder + time
                 + HexFormat.of().withUpperCase().toHexDigits(UUID.randomUUID().getLeastSignificantBits());

@@ -70,7 +70,8 @@ final class InventoryReport {
         delivery = new ReportDelivery(store, clock);
         source = store.configuration(bucket);
         route = new ReportDelivery.Route(SERVICE, source.owner(), bucket,
-                BucketInventory.destinationBucket(inventory).in(bucket.namespace()), Optional.empty(), BucketInventory.encryption(inventory));
+                BucketInventory.destinationBucket(inventory).in(bucket.namespace()), Optional.empty(),
+                BucketInventory.encryption(inventory));
         fields = InventoryField.of(inventory);
         allVersions = inventory.required("IncludedObjectVersions").equals("All");
         folder = BucketInventory.destination(inventory).optional("Prefix").filter(prefix -> !prefix.isEmpty())

@@ -3,10 +3,10 @@ package io.spillway.gateway.s3.request;
 import java.util.Locale;
 import java.util.Optional;
 
-import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.cluster.api.name.Namespace;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Namespaces;
+import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 
 /**
  * The regions and host names of the namespaces.

@@ -38,7 +38,8 @@ class PublishedExamplesTest {
     private static RequestVerifier verifier(Instant now) {
         InMemoryAccessKeys keys = new InMemoryAccessKeys();
         keys.add(GatewayFixture.KEY);
-        return new RequestVerifier(keys, Clock.fixed(now, ZoneOffset.UTC), new Endpoints(Namespaces.NONE, "us-east-1", Optional.empty()), true);
+        return new RequestVerifier(keys, Clock.fixed(now, ZoneOffset.UTC),
+                new Endpoints(Namespaces.NONE, "us-east-1", Optional.empty()), true);
     }
 
     private static RequestHead head(String method, String target, String signedHeaders, String signature,

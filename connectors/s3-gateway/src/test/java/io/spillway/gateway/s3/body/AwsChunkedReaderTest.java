@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.zip.CRC32;
 
-import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.name.Namespaces;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.gateway.s3.GatewayFixture;
 import io.spillway.gateway.s3.InMemoryAccessKeys;
 import io.spillway.gateway.s3.RawRequest;
@@ -69,7 +69,8 @@ class AwsChunkedReaderTest {
             new String(request.head(), StandardCharsets.UTF_8).lines().skip(1).filter(line -> !line.isEmpty())
                     .forEach(line -> headers.add(Map.entry(line.substring(0, line.indexOf(':')),
                             line.substring(line.indexOf(':') + 1))));
-            VerifiedRequest verified = new RequestVerifier(keys, Clock.systemUTC(), new Endpoints(Namespaces.NONE, GatewayFixture.REGION, Optional.empty()), true)
+            VerifiedRequest verified = new RequestVerifier(keys, Clock.systemUTC(),
+                    new Endpoints(Namespaces.NONE, GatewayFixture.REGION, Optional.empty()), true)
                     .verify(RequestHead.parse("PUT", "/bucket/key", new Headers(headers)));
             return ClientBody.open(verified, inPieces(other, random));
         }

@@ -104,7 +104,8 @@ public final class Keystone implements AutoCloseable {
     private Optional<Validated> read(JsonNode token) {
         String project = token.at("/project/id").asText();
         // Access rules are not enforced here, so a token that has them is refused.
-        if (!AccountName.isLegal(project) || !NamespaceName.DEFAULT.contains(project) || token.path("application_credential").has("access_rules")) {
+        if (!AccountName.isLegal(project) || !NamespaceName.DEFAULT.contains(project)
+                || token.path("application_credential").has("access_rules")) {
             return Optional.empty();
         }
         boolean operator = token.path("roles").findValuesAsText("name").stream()

@@ -3,7 +3,6 @@ package io.spillway.cluster.api.name;
 import java.util.List;
 import java.util.Optional;
 
-
 /**
  * The settings of a namespace other than the default one. Each site has its own.
  *

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-
 /** The namespaces besides the default one. Answers from memory. */
 @FunctionalInterface
 public interface Namespaces {

@@ -52,7 +52,7 @@ public interface RemoteRemains {
      *
      * @param digest SHA-256 of its block checksums
      */
-    record Packed(ObjectKey key, VersionId version, int index,  long length, String digest, RemoteObject pack,
+    record Packed(ObjectKey key, VersionId version, int index, long length, String digest, RemoteObject pack,
             long offset, long stored) {}
 
     /** Reports the contents of the bucket's packs that were written since a time, and perhaps of older ones. */

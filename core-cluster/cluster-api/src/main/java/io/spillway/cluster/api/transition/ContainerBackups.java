@@ -55,7 +55,8 @@ public interface ContainerBackups {
      *
      * @throws ObjectStoreException.Unavailable if the container is gone or going; then the copy is of no use
      */
-    void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain) throws ObjectStoreException;
+    void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain)
+            throws ObjectStoreException;
 
     /** Records a full backup that no increment builds on. */
     default void record(ContainerRef container, RemoteObject backup, long sequence) throws ObjectStoreException {

@@ -136,9 +136,11 @@ public final class RemoteCalls {
                 return isUnnamed(type.getRawClass());
             }
         };
-        return Cbor.mapper().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).setVisibility(PropertyAccessor.FIELD, Visibility.ANY)
+        return Cbor.mapper().disable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                .setVisibility(PropertyAccessor.FIELD, Visibility.ANY)
                 .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
-                .setDefaultTyping(alternatives.init(JsonTypeInfo.Id.SIMPLE_NAME, null).inclusion(JsonTypeInfo.As.WRAPPER_ARRAY))
+                .setDefaultTyping(
+                        alternatives.init(JsonTypeInfo.Id.SIMPLE_NAME, null).inclusion(JsonTypeInfo.As.WRAPPER_ARRAY))
                 .setAnnotationIntrospector(new JacksonAnnotationIntrospector() {
                     @Override
                     public List<NamedType> findSubtypes(Annotated annotated) {

@@ -40,7 +40,8 @@ public final class BackupContents implements AutoCloseable {
                 row.current() ? Long.MAX_VALUE - 1 : row.value().stamp(), false);
         rows((key, id) -> VersionTable.behind(file, key, id, PAGE)).map(live).forEach(found);
         rows((_, id) -> FormerTable.behind(file, id, PAGE)).map(live).forEach(found);
-        rows((_, id) -> ExpiredTable.behind(file, id, PAGE)).map(row -> new Listed(row.key(), row.version(), 0, true)).forEach(found);
+        rows((_, id) -> ExpiredTable.behind(file, id, PAGE)).map(row -> new Listed(row.key(), row.version(), 0, true))
+                .forEach(found);
     }
 
     private static Stream<VersionRow> rows(BiFunction<byte[], byte[], List<VersionRow>> after) {
@@ -54,7 +55,8 @@ public final class BackupContents implements AutoCloseable {
 
     /** The write of each metachunk of a version, in order. */
     public synchronized List<String> writes(VersionId version) {
-        return file.all("SELECT lower(hex(write)) FROM metachunk WHERE owner=? ORDER BY idx", row -> row.text(1), Ids.raw(version));
+        return file.all("SELECT lower(hex(write)) FROM metachunk WHERE owner=? ORDER BY idx", row -> row.text(1),
+                Ids.raw(version));
     }
 
     public synchronized Optional<ObjectLock.Settings> locking() {
@@ -65,7 +67,8 @@ public final class BackupContents implements AutoCloseable {
     public synchronized boolean hasDecided(WriteId write, Optional<UploadId> upload) {
         WriteState state = WriteTable.state(file, write);
         return (state == WriteState.COMMITTED || state == WriteState.ABANDONED)
-                && upload.flatMap(id -> UploadTable.find(file, id)).filter(found -> found.completed().isEmpty()).isEmpty();
+                && upload.flatMap(id -> UploadTable.find(file, id)).filter(found -> found.completed().isEmpty())
+                        .isEmpty();
     }
 
     /** The remote objects that the bucket owned, by pages. */

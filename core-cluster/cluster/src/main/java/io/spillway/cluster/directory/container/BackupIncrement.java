@@ -38,7 +38,8 @@ public final class BackupIncrement {
         try (Database reader = file.connect()) {
             List<Table> tables = ContainerCopy.tables(reader);
             OnlineCopy.attach(reader, increment, maxBytes);
-            reader.execute("CREATE TABLE copy.changed (%1$s, PRIMARY KEY (%1$s)) WITHOUT ROWID".formatted(Table.KEY_LIST));
+            reader.execute(
+                    "CREATE TABLE copy.changed (%1$s, PRIMARY KEY (%1$s)) WITHOUT ROWID".formatted(Table.KEY_LIST));
             reader.execute("CREATE TEMP TABLE page (" + Table.KEY_LIST + ")");
             Progress progress = Progress.MORE;
             for (long next = start.get(); progress == Progress.MORE; next += STEP) {
@@ -67,7 +68,8 @@ public final class BackupIncrement {
         }
         reader.update("DELETE FROM page");
         reader.update("INSERT INTO page VALUES ('container',1,0,0)");
-        reader.update("INSERT INTO page SELECT " + Table.KEY_LIST + " FROM journal WHERE id>? AND id<=?", after, after + STEP);
+        reader.update("INSERT INTO page SELECT " + Table.KEY_LIST + " FROM journal WHERE id>? AND id<=?", after,
+                after + STEP);
         reader.update("INSERT OR IGNORE INTO copy.changed SELECT * FROM page");
         for (Table table : listed(reader, tables, "page")) {
             reader.execute(table.definition().replaceFirst("TABLE ", "TABLE IF NOT EXISTS copy."));

@@ -34,7 +34,8 @@ final class BackupJournal {
     }
 
     static boolean isRunning(Database file) {
-        return file.one("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1", row -> !row.text(1).equals(STOPPED)).orElse(false);
+        return file.one("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1", row -> !row.text(1).equals(STOPPED))
+                .orElse(false);
     }
 
     static Outcome start(Transaction tx) {
@@ -60,13 +61,16 @@ final class BackupJournal {
             long needed = Backups.oldestMark(tx.header()).flatMap(mark -> lastBefore(file, mark)).orElse(0L);
             boolean running = isRunning(file);
             long bound = running ? last - ENTRIES_PER_OBJECT * tx.header().objects - SPARE_ENTRIES : last;
-            if (running && bound > first(file) && Backups.recorded(tx.header()).stream().flatMap(backup -> backup.marks().stream())
-                    .max(Long::compare).flatMap(mark -> lastBefore(file, mark)).isEmpty()) {
-                file.all("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'", row -> row.text(1))
+            if (running && bound > first(file)
+                    && Backups.recorded(tx.header()).stream().flatMap(backup -> backup.marks().stream())
+                            .max(Long::compare).flatMap(mark -> lastBefore(file, mark)).isEmpty()) {
+                file.all("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'",
+                        row -> row.text(1))
                         .forEach(trigger -> file.execute("DROP TRIGGER main." + trigger));
                 file.update("INSERT INTO journal VALUES (NULL,?,?,0,0,0)", tx.now(), STOPPED);
             }
-            file.update("DELETE FROM journal WHERE id<?", Math.min(Math.max(needed, bound), first(file) + TRIMMED_AT_ONCE));
+            file.update("DELETE FROM journal WHERE id<?",
+                    Math.min(Math.max(needed, bound), first(file) + TRIMMED_AT_ONCE));
         }
     }
 

@@ -21,13 +21,15 @@ final class Backups {
      * @param sequence of the last change that it holds
      * @param owed backups that are due because chunks have moved, which is no change of an object
      */
-    record Recorded(RemoteObject object, long sequence, Optional<Integer> owed, Optional<ContainerBackups.Chain> chain) {}
+    record Recorded(RemoteObject object, long sequence, Optional<Integer> owed,
+            Optional<ContainerBackups.Chain> chain) {}
 
     /** Chunk files were replaced. Two backups are due, since the next to be recorded may have been copied already. */
     static void outdate(Header header) {
         if (header.backup != null && header.level.isAtLeast(FormatLevel.V24)) {
             header.backup = Cbor.encodeList(
-                    of(header).stream().map(each -> new Recorded(each.object, each.sequence, Optional.of(2), each.chain)).toList(),
+                    of(header).stream()
+                            .map(each -> new Recorded(each.object, each.sequence, Optional.of(2), each.chain)).toList(),
                     Recorded.class);
         }
     }
@@ -45,16 +47,19 @@ final class Backups {
     /** A restored file has no journal, so it continues no chain. */
     static void restored(Header header, RemoteObject backup) {
         header.backup = Cbor.encodeList(
-                of(header).stream().map(each -> new Recorded(each.object, each.sequence, each.owed, Optional.empty())).toList(),
+                of(header).stream().map(each -> new Recorded(each.object, each.sequence, each.owed, Optional.empty()))
+                        .toList(),
                 Recorded.class);
         store(header, backup, header.lastChange, Optional.empty());
     }
 
     static Optional<Long> oldestMark(Header header) {
-        return of(header).stream().flatMap(each -> each.chain.stream()).flatMap(chain -> chain.marks().stream()).min(Long::compare);
+        return of(header).stream().flatMap(each -> each.chain.stream()).flatMap(chain -> chain.marks().stream())
+                .min(Long::compare);
     }
 
-    private static void store(Header header, RemoteObject backup, long sequence, Optional<ContainerBackups.Chain> chain) {
+    private static void store(Header header, RemoteObject backup, long sequence,
+            Optional<ContainerBackups.Chain> chain) {
         List<Recorded> all = new ArrayList<>(of(header));
         Optional<Recorded> former = all.stream()
                 .filter(each -> each.object().fingerprint().equals(backup.fingerprint())).findFirst();

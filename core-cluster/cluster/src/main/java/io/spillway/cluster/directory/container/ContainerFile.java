@@ -148,7 +148,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     moving = HandoffState.load(database, header);
                 } else if (moving.serves()) {
                     header.time = Math.max(header.time, operation.time().toEpochMilli());
-                outcomes.add(apply(database, header, operation));
+                    outcomes.add(apply(database, header, operation));
                 } else {
                     // Not remembered: the caller repeats the operation, under its id, in the bucket's next group.
                     outcomes.add(CommandCodec.encode(new Outcome.Refused(new Refusal.Moved())));

@@ -330,7 +330,9 @@ public final class ContainerFiles implements AutoCloseable {
 
     private void closeCold(int wanted) {
         Queue<Candidate> coldest = new PriorityQueue<>(open.entrySet().stream().map(
-                entry -> new Candidate(entry.getKey(), busy.asMap().containsKey(entry.getKey()), entry.getValue().lastUse)).toList());
+                entry -> new Candidate(entry.getKey(), busy.asMap().containsKey(entry.getKey()),
+                        entry.getValue().lastUse))
+                .toList());
         for (int left = wanted; left > 0 && !coldest.isEmpty();) {
             if (closeUnlessUsed(coldest.remove().ref)) {
                 left--;

@@ -21,7 +21,8 @@ public interface ContainerSettings {
     Optional<Deadlines> deadlines();
 
     /** The settings on their way to a node that lacks the bucket's file. */
-    record Snapshot(boolean inUse, Optional<ObjectLock.Settings> locking, boolean followed, Map<String, String> documents,
+    record Snapshot(boolean inUse, Optional<ObjectLock.Settings> locking, boolean followed,
+            Map<String, String> documents,
             Optional<StoredLifecycle> lifecycle) {
         public ContainerSettings parse() {
             record Parsed(boolean isInUse, Optional<ObjectLock.Settings> locking, boolean isFollowed,

@@ -325,9 +325,11 @@ final class FileReads implements ContainerReads {
         while (next.isPresent() && keys.size() < versions.size()) {
             byte[] from = next.get();
             next = logged.step(file, _ -> true, _ -> {
-                file.each(select.formatted("(SELECT version, key FROM version WHERE key>=? ORDER BY key LIMIT ?)"), found, from,
+                file.each(select.formatted("(SELECT version, key FROM version WHERE key>=? ORDER BY key LIMIT ?)"),
+                        found, from,
                         SEARCHED_AT_ONCE, ids);
-                return file.one("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT 1 OFFSET ?", row -> row.bytes(1), from,
+                return file.one("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT 1 OFFSET ?",
+                        row -> row.bytes(1), from,
                         SEARCHED_AT_ONCE);
             });
         }
@@ -434,7 +436,8 @@ final class FileReads implements ContainerReads {
 
     @Override
     public List<Retained> retained(LockedWalk walk) {
-        return walk.retained(file).entrySet().stream().map(each -> new Retained(each.getKey(), each.getValue())).toList();
+        return walk.retained(file).entrySet().stream().map(each -> new Retained(each.getKey(), each.getValue()))
+                .toList();
     }
 
     @Override
@@ -556,7 +559,8 @@ final class FileReads implements ContainerReads {
     @Override
     public ContainerSettings.Snapshot settings() {
         Header header = Header.load(file);
-        return new ContainerSettings.Snapshot(header.isInUse(), Optional.ofNullable(header.locking), header.followers > 0,
+        return new ContainerSettings.Snapshot(header.isInUse(), Optional.ofNullable(header.locking),
+                header.followers > 0,
                 documents(), lifecycle());
     }
 }

@@ -72,13 +72,15 @@ public record HandoffState(long move, Step step) {
     }
 
     static HandoffState load(Database file, Header header) {
-        return !header.level.isAtLeast(FormatLevel.V24) ? NEVER_MOVED : file.one("SELECT move, step, crc FROM handoff", row -> {
-            row.begin();
-            long move = row.number(1);
-            String step = row.text(2);
-            row.require("handoff", 3);
-            return new HandoffState(move, Step.valueOf(step));
-        }).orElse(NEVER_MOVED);
+        return !header.level.isAtLeast(FormatLevel.V24)
+                ? NEVER_MOVED
+                : file.one("SELECT move, step, crc FROM handoff", row -> {
+                    row.begin();
+                    long move = row.number(1);
+                    String step = row.text(2);
+                    row.require("handoff", 3);
+                    return new HandoffState(move, Step.valueOf(step));
+                }).orElse(NEVER_MOVED);
     }
 
     static void clear(Database file, Header header) {

@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.container;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,6 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.policy.predicate.Predicate;
 
 /** Keys from {@code low} on and before {@code high}, in byte order: what a walk of the key's index can be confined to. */

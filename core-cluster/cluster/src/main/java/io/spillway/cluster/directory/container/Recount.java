@@ -54,7 +54,8 @@ final class Recount {
         boolean more = file.write(writer -> {
             writer.execute("INSERT INTO %s VALUES ('%s',x'',0,0)".formatted(tally, table));
             Map.of("INSERT", add, "DELETE", subtract, "UPDATE", subtract + add).forEach((event, body) -> writer.execute(
-                    "CREATE TEMP TRIGGER %1$s_%2$s_%3$s AFTER %3$s ON %2$s BEGIN %4$s END".formatted(tally, table, event, body)));
+                    "CREATE TEMP TRIGGER %1$s_%2$s_%3$s AFTER %3$s ON %2$s BEGIN %4$s END".formatted(tally, table,
+                            event, body)));
             return true;
         });
         byte[] passed = new byte[0];
@@ -62,7 +63,8 @@ final class Recount {
             byte[] after = passed;
             // A reader finds the page's end, so the writer never waits for the disk.
             Optional<byte[]> end = file.read(reader -> reader.one(
-                    "SELECT key FROM " + table + " WHERE key>? ORDER BY key LIMIT 1 OFFSET ?", row -> row.bytes(1), after, PAGE));
+                    "SELECT key FROM " + table + " WHERE key>? ORDER BY key LIMIT 1 OFFSET ?", row -> row.bytes(1),
+                    after, PAGE));
             more = file.write(writer -> {
                 writer.execute("""
                         UPDATE %1$s SET passed=%3$s, (objects, bytes)=(

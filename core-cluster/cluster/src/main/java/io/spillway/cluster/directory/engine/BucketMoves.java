@@ -50,7 +50,7 @@ public final class BucketMoves {
     private final Groups groups;
     /** At most one for each request. */
     private final Map<ContainerRef, Failure> failures = new ConcurrentHashMap<>();
-    
+
     private volatile Duration lastPause = Duration.ZERO;
     private volatile Consumer<String> observer = _ -> {};
 
@@ -70,8 +70,6 @@ public final class BucketMoves {
         observer = steps;
     }
 
-    
-
     /** How long the last moved bucket was frozen. */
     public Duration lastPause() {
         return lastPause;
@@ -80,7 +78,8 @@ public final class BucketMoves {
     public List<Request> pending() {
         return root.namespace().settings(REQUESTS).entrySet().stream().map(row -> {
             ContainerRef bucket = new ContainerRef(row.getKey().substring(REQUESTS.length()));
-            return new Request(bucket, Integer.parseInt(row.getValue()), Optional.ofNullable(failures.get(bucket)).map(Failure::message));
+            return new Request(bucket, Integer.parseInt(row.getValue()),
+                    Optional.ofNullable(failures.get(bucket)).map(Failure::message));
         }).toList();
     }
 
@@ -93,17 +92,20 @@ public final class BucketMoves {
     }
 
     private Outcome queue(ContainerRef bucket, int to) {
-        return router.propose(new NamespaceCommand.KeepSetting(REQUESTS + bucket.value(), Optional.of(Integer.toString(to))));
+        return router.propose(
+                new NamespaceCommand.KeepSetting(REQUESTS + bucket.value(), Optional.of(Integer.toString(to))));
     }
 
     /** Queues the moves that empty the root and level the other groups. */
     public void rebalance() throws ObjectStoreException {
         List<Integer> open = groups.open();
         if (open.isEmpty()) {
-            throw new IllegalArgumentException("no other group is ready; a cluster gets more groups when it has more than three nodes");
+            throw new IllegalArgumentException(
+                    "no other group is ready; a cluster gets more groups when it has more than three nodes");
         }
         for (Outcome outcome : BucketLoad.rebalance(groups.loads(), open).entrySet().stream()
-                .gather(Gatherers.mapConcurrent(REQUESTS_AT_ONCE, move -> queue(move.getKey(), move.getValue()))).toList()) {
+                .gather(Gatherers.mapConcurrent(REQUESTS_AT_ONCE, move -> queue(move.getKey(), move.getValue())))
+                .toList()) {
             Outcome.Applied _ = outcome.applied();
         }
     }
@@ -114,7 +116,8 @@ public final class BucketMoves {
             failures.clear();
             return;
         }
-        for (Request request : pending().stream().sorted(Comparator.comparing(each -> isSettled(each.bucket))).toList()) {
+        for (Request request : pending().stream().sorted(Comparator.comparing(each -> isSettled(each.bucket)))
+                .toList()) {
             Failure failed = failures.get(request.bucket);
             if (!root.leads() || Thread.currentThread().isInterrupted()) {
                 return;
@@ -125,10 +128,12 @@ public final class BucketMoves {
                     failures.remove(request.bucket);
                 }
             } catch (IOException e) {
-                if (failures.put(request.bucket, new Failure(String.valueOf(e.getMessage()), System.nanoTime())) == null) {
-                    LOG.warn("Bucket {} has not moved to group {}; retrying: {}", request.bucket, request.to, e.getMessage());
+                if (failures.put(request.bucket,
+                        new Failure(String.valueOf(e.getMessage()), System.nanoTime())) == null) {
+                    LOG.warn("Bucket {} has not moved to group {}; retrying: {}", request.bucket, request.to,
+                            e.getMessage());
                 }
-                
+
             }
         }
     }
@@ -151,12 +156,14 @@ public final class BucketMoves {
     }
 
     private boolean isQueued(Request request) {
-        return root.namespace().setting(REQUESTS + request.bucket.value()).equals(Optional.of(Integer.toString(request.to)));
+        return root.namespace().setting(REQUESTS + request.bucket.value())
+                .equals(Optional.of(Integer.toString(request.to)));
     }
 
     private boolean isWanted(Request request) {
         return root.leads() && isQueued(request)
-                && root.namespace().byRef(request.bucket).filter(entry -> entry.state() != ContainerEntry.State.DRAINING).isPresent();
+                && root.namespace().byRef(request.bucket)
+                        .filter(entry -> entry.state() != ContainerEntry.State.DRAINING).isPresent();
     }
 
     private void carryOut(Request request) throws IOException {
@@ -193,7 +200,9 @@ public final class BucketMoves {
         for (int shortRounds = 0; shortRounds < 2;) {
             settleFailed(bucket);
             long begun = System.nanoTime();
-            shortRounds = stage(destination, move, false) && System.nanoTime() - begun < SHORT_ROUND.toNanos() ? shortRounds + 1 : 0;
+            shortRounds = stage(destination, move, false) && System.nanoTime() - begun < SHORT_ROUND.toNanos()
+                    ? shortRounds + 1
+                    : 0;
             if (!isWanted(request) || begun - deadline > 0 || !root.map().group(request.to).equals(destination)) {
                 throw new IOException("the copy was cancelled, or cannot keep up with the bucket's writes");
             }
@@ -209,15 +218,17 @@ public final class BucketMoves {
         BucketHome _ = swap(bucket, home, home.committed());
         step(request.to, new Handoff(bucket, home.move(), Step.RESUME));
         lastPause = Duration.ofNanos(System.nanoTime() - frozen);
-        
-        LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", bucket, home.group(), request.to, lastPause.toMillis());
+
+        LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", bucket, home.group(), request.to,
+                lastPause.toMillis());
     }
 
     private boolean stage(Group destination, IncomingBucket.Move move, boolean frozen) throws IOException {
         try {
             return !destination.members().stream().gather(Gatherers.mapConcurrent(GroupPlanner.GROUP_SIZE, member -> {
                 try {
-                    return root.others().node(member.address(), frozen ? SHORT_ROUND.multipliedBy(2) : RemoteGroup.TIMEOUT)
+                    return root.others()
+                            .node(member.address(), frozen ? SHORT_ROUND.multipliedBy(2) : RemoteGroup.TIMEOUT)
                             .stage(destination.id(), move, frozen);
                 } catch (IOException e) {
                     throw new UncheckedIOException(member.address() + " cannot copy the bucket: " + e.getMessage(), e);
@@ -233,7 +244,8 @@ public final class BucketMoves {
         if (home.phase() == BucketHome.Phase.COPYING) {
             home = swap(bucket, home, home.aborted());
             var move = new IncomingBucket.Move(bucket, home.move(), home.group());
-            root.map().group(home.other()).members().forEach(member -> Thread.startVirtualThread(() -> unstage(member, move)));
+            root.map().group(home.other()).members()
+                    .forEach(member -> Thread.startVirtualThread(() -> unstage(member, move)));
         }
         if (home.phase() == BucketHome.Phase.DECIDED) {
             step(home.group(), new Handoff(bucket, home.move(), Step.RESUME));
@@ -257,13 +269,15 @@ public final class BucketMoves {
     }
 
     private void step(int group, Handoff step) throws IOException {
-        Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, step, OptionalLong.of(root.term()))
+        Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, step,
+                OptionalLong.of(root.term()))
                 .sendTo(group, System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos());
         if (!(outcome instanceof Outcome.Refused(Refusal refusal) && isNeedless(step.step(), refusal))) {
             try {
                 Outcome.Applied _ = outcome.applied();
             } catch (ObjectStoreException e) {
-                throw new IOException("group " + group + " did not take the step " + step.step() + ": " + e.getMessage(), e);
+                throw new IOException(
+                        "group " + group + " did not take the step " + step.step() + ": " + e.getMessage(), e);
             }
         }
         observer.accept(step.step().name());
@@ -273,6 +287,7 @@ public final class BucketMoves {
     private static boolean isNeedless(Step step, Refusal refusal) {
         return refusal instanceof Refusal.Damaged
                 ? step == Step.RESUME || step == Step.EVICT
-                : step == Step.EVICT && (refusal instanceof Refusal.NoSuchContainer || refusal instanceof Refusal.ConditionFailed);
+                : step == Step.EVICT
+                        && (refusal instanceof Refusal.NoSuchContainer || refusal instanceof Refusal.ConditionFailed);
     }
 }

@@ -39,7 +39,8 @@ final class BucketPlacement {
             int group = lightest(open);
             try {
                 long _ = root.remote(group).leader().applied();
-                return Optional.of(new NamespaceCommand.SwapSetting(BucketHome.PREFIX + bucket.value(), "", BucketHome.in(group).text()));
+                return Optional.of(new NamespaceCommand.SwapSetting(BucketHome.PREFIX + bucket.value(), "",
+                        BucketHome.in(group).text()));
             } catch (IOException _) {
                 open.removeIf(id -> id == group);
             }

@@ -81,7 +81,8 @@ final class ContainerCreation {
     /** Begins what a command is the first step of, and goes on to its end. The member that leads does it, since others take no turns. */
     Outcome begin(Command first) {
         if (!router.root().leads()) {
-            return router.root().replica().map(replica -> replica.elsewhere(DirectoryService.CONTAINER, first)).orElseGet(() -> forward(first));
+            return router.root().replica().map(replica -> replica.elsewhere(DirectoryService.CONTAINER, first))
+                    .orElseGet(() -> forward(first));
         }
         long term = router.root().term();
         return switch (first) {
@@ -99,7 +100,8 @@ final class ContainerCreation {
     Outcome discard(ContainerRef ref) {
         long term = router.root().term();
         return alone(ref, () -> {
-            for (Command step : List.of(new ContainerCommand.AbandonFile(ref), new BeginClosing(ref), new FreeName(ref))) {
+            for (Command step : List.of(new ContainerCommand.AbandonFile(ref), new BeginClosing(ref),
+                    new FreeName(ref))) {
                 Outcome outcome = router.proposeHere(term, step);
                 if (!(outcome instanceof Outcome.Done)) {
                     return outcome;
@@ -110,7 +112,8 @@ final class ContainerCreation {
     }
 
     private Outcome forward(Command first) {
-        Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, first, OptionalLong.empty())
+        Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, first,
+                OptionalLong.empty())
                 .forward(GroupMap.ROOT, DirectoryService.CONTAINER, Directory.PATIENCE);
         boolean _ = router.root().catchUp();
         return outcome;
@@ -142,7 +145,8 @@ final class ContainerCreation {
     }
 
     private Outcome finishCreating(long term, ContainerEntry entry) {
-        Outcome placed = placement.place(entry.ref()).map(home -> router.proposeHere(term, home)).orElseGet(Outcome.Done::new);
+        Outcome placed = placement.place(entry.ref()).map(home -> router.proposeHere(term, home))
+                .orElseGet(Outcome.Done::new);
         if (!(placed instanceof Outcome.Done)) {
             return placed;
         }

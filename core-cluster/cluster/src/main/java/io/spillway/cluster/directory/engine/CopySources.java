@@ -88,7 +88,9 @@ final class CopySources {
     private void tellAll(String path) {
         for (NodeAddress member : List.copyOf(members)) {
             try {
-                new String(others.client(member).call("GET", others.path(path + "?name=" + holder()), new byte[0], LEASE_TIMEOUT),
+                new String(
+                        others.client(member).call("GET", others.path(path + "?name=" + holder()), new byte[0],
+                                LEASE_TIMEOUT),
                         StandardCharsets.UTF_8)
                         .lines().map(NodeAddress::parse).filter(address -> !others.isSelf(address))
                         .forEach(members::add);
@@ -114,7 +116,8 @@ final class CopySources {
                 + (have.isPresent() ? "&have=" + have.getAsLong() : "");
         IOException failure = new ConnectException("there is no other node");
         for (NodeAddress member : List.copyOf(members)) {
-            try (NodeClient.Answer answer = others.client(member).open("GET", others.path(path), new byte[0], TIMEOUT)) {
+            try (NodeClient.Answer answer = others.client(member).open("GET", others.path(path), new byte[0],
+                    TIMEOUT)) {
                 FileTransfer.receive(name, answer.body(), file, this::advanced);
                 members.addFirst(member);
                 return;

@@ -51,7 +51,8 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     }
 
     @Override
-    public Copy copyTo(ContainerRef container, Path file, Optional<Long> since) throws ObjectStoreException, IOException {
+    public Copy copyTo(ContainerRef container, Path file, Optional<Long> since)
+            throws ObjectStoreException, IOException {
         if (since.isEmpty() && router.level().isAtLeast(FormatLevel.V24)
                 && router.read(container, ContainerReads::copyBytes) > INCREMENTAL_FROM) {
             Outcome.Applied _ = router.propose(new ContainerCommand.StartJournal(container)).applied();
@@ -63,7 +64,8 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
         FULL, BASE, INCREMENT
     }
 
-    private Copy write(ContainerRef container, Path file, Optional<Long> since) throws ObjectStoreException, IOException {
+    private Copy write(ContainerRef container, Path file, Optional<Long> since)
+            throws ObjectStoreException, IOException {
         refuseExisting(file);
         long needed = since.isPresent() ? 0 : router.read(container, ContainerReads::copyBytes);
         long room = DirectoryRoom.forCopy(router.settings(), file);
@@ -109,7 +111,8 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
                 ContainerRefit.Facts _ = ContainerRefit.check(copy, container);
             }
             return new Copy(ContainerFile.lastChangeOf(copy),
-                    kind == Kind.FULL ? Optional.empty() : Optional.of(BackupIncrement.markOf(copy)), kind == Kind.INCREMENT);
+                    kind == Kind.FULL ? Optional.empty() : Optional.of(BackupIncrement.markOf(copy)),
+                    kind == Kind.INCREMENT);
         } catch (UnusableCopyException | DamagedFileException e) {
             throw new ObjectStoreException.Damaged("bucket " + container
                     + " cannot be backed up, its copy is damaged: " + e.getMessage(), e);
@@ -138,7 +141,8 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     }
 
     @Override
-    public void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain) throws ObjectStoreException {
+    public void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain)
+            throws ObjectStoreException {
         Outcome.Applied _ = router.propose(new RecordBackup(container, backup, sequence,
                 chain.filter(_ -> router.level().isAtLeast(FormatLevel.V24)))).applied();
     }

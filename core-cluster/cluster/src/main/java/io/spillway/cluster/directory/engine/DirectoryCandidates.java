@@ -38,8 +38,10 @@ final class DirectoryCandidates implements Candidates {
 
     @Override
     public List<ContainerEntry> containers(Optional<ContainerName> after, int limit) {
-        return router.<ContainerEntry>page(last -> router.namespace().active(last.map(ContainerEntry::name).or(() -> after), limit).stream()
-                .map(DirectoryCandidates::entry).toList(), ContainerEntry::ref, limit);
+        return router.<ContainerEntry>page(
+                last -> router.namespace().active(last.map(ContainerEntry::name).or(() -> after), limit).stream()
+                        .map(DirectoryCandidates::entry).toList(),
+                ContainerEntry::ref, limit);
     }
 
     @Override
@@ -58,7 +60,8 @@ final class DirectoryCandidates implements Candidates {
         return switch (filter) {
             case CandidateFilter.All _ -> router.read(container, reads -> reads.candidates(after, limit));
             case CandidateFilter.Matching matching -> page(container,
-                    new CandidateWalk(matching, after, router.read(container, ContainerReads::hasFileTimeIndex)), limit);
+                    new CandidateWalk(matching, after, router.read(container, ContainerReads::hasFileTimeIndex)),
+                    limit);
         };
     }
 
@@ -80,7 +83,8 @@ final class DirectoryCandidates implements Candidates {
     @Override
     public List<Outlines> outlinesWithMetadata(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::outlines).stream()
-                .<Outlines>map(part -> () -> router.read(container, reads -> reads.outlinesWithMetadata(part))).toList();
+                .<Outlines>map(part -> () -> router.read(container, reads -> reads.outlinesWithMetadata(part)))
+                .toList();
     }
 
     @Override
@@ -122,7 +126,8 @@ final class DirectoryCandidates implements Candidates {
                 if (walk == null) {
                     boolean indexed = byFileAge && router.read(container, ContainerReads::hasFileTimeIndex);
                     // The first policy that needs the index has it filled, a page for each step. A refusal only costs time.
-                    if (byFileAge && !indexed && router.propose(new IndexFileTimes(container)) instanceof Outcome.Done) {
+                    if (byFileAge && !indexed
+                            && router.propose(new IndexFileTimes(container)) instanceof Outcome.Done) {
                         return Optional.of(List.of());
                     }
                     walk = new ChangedWalk(changed, indexed);

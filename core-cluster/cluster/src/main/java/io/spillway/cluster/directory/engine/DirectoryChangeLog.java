@@ -39,7 +39,8 @@ final class DirectoryChangeLog implements ChangeLog {
     }
 
     /** A damaged container is passed over: its log cannot be read, and the others' must be. */
-    private void lookAtUnread(Optional<ContainerRef> after, Consumer<ContainerRef> unavailable, Look look) throws ObjectStoreException {
+    private void lookAtUnread(Optional<ContainerRef> after, Consumer<ContainerRef> unavailable, Look look)
+            throws ObjectStoreException {
         List<ContainerRef> page = router.index().withUnreadChanges(after, PAGE);
         while (!page.isEmpty()) {
             for (ContainerRef ref : page) {

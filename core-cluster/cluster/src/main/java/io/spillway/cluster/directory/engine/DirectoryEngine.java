@@ -109,7 +109,8 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
     /** @param member if several nodes keep the directory together */
     public static DirectoryEngine open(DirectorySettings settings, Optional<GroupMember> member, Clock clock,
             LongSupplier ticks, RandomGenerator random) throws IOException {
-        var router = new DirectoryRouter(new HostedGroups(settings, member, clock, ticks, random), settings, clock, random,
+        var router = new DirectoryRouter(new HostedGroups(settings, member, clock, ticks, random), settings, clock,
+                random,
                 DirectoryRouter.Scope.ALL);
         Groups groups = new Groups(router);
         DirectoryEngine engine = new DirectoryEngine(router, groups, new ContainerCreation(router, groups));
@@ -130,7 +131,8 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
     }
 
     /** Prepares a new node's folder: the first three nodes {@link #copy} the root, and later ones are only listed in the group map. */
-    public static void prepareJoin(Path folder, GroupMember joining, List<NodeAddress> nodes, String replaced) throws IOException {
+    public static void prepareJoin(Path folder, GroupMember joining, List<NodeAddress> nodes, String replaced)
+            throws IOException {
         if (!NodeAdmission.request(new GroupFolders(folder), joining, nodes, replaced)) {
             copy(folder, joining, nodes);
         }
@@ -166,7 +168,8 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
 
     /** The last entry that was applied here. */
     public long appliedIndex() {
-        return router.root().replica().map(root -> root.applier().applied().index()).orElseGet(router.namespace()::appliedIndex);
+        return router.root().replica().map(root -> root.applier().applied().index())
+                .orElseGet(router.namespace()::appliedIndex);
     }
 
     /** Waits until an entry has been applied here; answers false if it was not in time. */
@@ -232,10 +235,9 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
 
     /** The same, to one of the nodes that suit. */
     public void handOver(Predicate<NodeId> suits) {
-        router.root().replica().ifPresent(root -> root.handOver(member -> suits.test(GroupMember.nodeOf(member.name()))));
+        router.root().replica()
+                .ifPresent(root -> root.handOver(member -> suits.test(GroupMember.nodeOf(member.name()))));
     }
-
-    
 
     @Override
     public void awaitCurrent() throws ObjectStoreException.Unavailable {
@@ -271,9 +273,10 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
 
     /** Whether this node has what was last answered anywhere, or gets it within a moment. */
     public boolean isCurrent() {
-        return router.only().map(DirectoryGroup::isCurrent).orElseGet(() -> router.root().confirmedWithin(RemoteGroup.DOWN_AFTER)
-                || router.root().confirmedWithin(RootView.LEASE)
-                        && groups.survey().replicas().values().stream().anyMatch(GroupSurvey.Status::leads));
+        return router.only().map(DirectoryGroup::isCurrent)
+                .orElseGet(() -> router.root().confirmedWithin(RemoteGroup.DOWN_AFTER)
+                        || router.root().confirmedWithin(RootView.LEASE)
+                                && groups.survey().replicas().values().stream().anyMatch(GroupSurvey.Status::leads));
     }
 
     DirectoryGroup group() {

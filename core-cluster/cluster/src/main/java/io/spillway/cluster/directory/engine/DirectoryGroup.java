@@ -99,7 +99,8 @@ final class DirectoryGroup implements AutoCloseable {
     private record Running(GroupFiles files, GroupApplier applier, ReplicatedLog log, Flusher flusher,
             GroupTime time) {}
 
-    private DirectoryGroup(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root, Clock clock, LongSupplier ticks,
+    private DirectoryGroup(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root,
+            Clock clock, LongSupplier ticks,
             RandomGenerator random) throws IOException {
         this.settings = settings;
         this.root = root;
@@ -123,7 +124,8 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     /** @param member if several nodes keep the directory together */
-    static DirectoryGroup open(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root, Clock clock,
+    static DirectoryGroup open(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root,
+            Clock clock,
             LongSupplier ticks, RandomGenerator random) throws IOException {
         DirectoryCopy.finish(settings.folder());
         Files.createDirectories(settings.folder());
@@ -252,8 +254,6 @@ final class DirectoryGroup implements AutoCloseable {
         return new OperationId(HexId.inOrderOfTime(clock.millis(), random));
     }
 
-    
-
     /** Has the member that leads do something that begins with a command, and waits until its effects are here. */
     Outcome elsewhere(String path, Command command) {
         Operation operation = time().operation(newOperation(), Origin.APPLIANCE, command);
@@ -273,8 +273,6 @@ final class DirectoryGroup implements AutoCloseable {
         } while (pause() && System.nanoTime() < deadline && !leads());
         return last;
     }
-
-    
 
     /** Proposes until there is an answer or the patience is over; the operation id makes a repeat harmless. */
     Outcome propose(OperationId id, Origin origin, Command command, Duration patience) {
@@ -533,7 +531,8 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     /** As {@link DirectoryEngine#join}. */
-    void join(GroupMember joining, List<NodeAddress> members, String replaced, BooleanSupplier needless) throws IOException {
+    void join(GroupMember joining, List<NodeAddress> members, String replaced, BooleanSupplier needless)
+            throws IOException {
         joined = members;
         CopySources sources = sources(members);
         sources.retry("Joining the cluster", () -> {
@@ -598,11 +597,13 @@ final class DirectoryGroup implements AutoCloseable {
             return new ObjectStoreException.Unavailable("bucket " + ref + " is no longer there", RETRY_AFTER, e);
         }
         repairs.metByReader(ref);
-        String name = root.map(RootView::namespace).orElse(files().namespace()).byRef(ref).map(entry -> entry.name().value()).orElse("");
+        String name = root.map(RootView::namespace).orElse(files().namespace()).byRef(ref)
+                .map(entry -> entry.name().value()).orElse("");
         return new ObjectStoreException.Damaged("bucket " + name + ": " + e.getMessage()
                 + (e instanceof DamagedRowException || files().containers().isAbandoned(ref)
                         ? ""
-                        : "; if no node has it intact, see \"spillway salvage --help\""), e);
+                        : "; if no node has it intact, see \"spillway salvage --help\""),
+                e);
     }
 
     /** Why nothing can be added now; empty while it can. */
@@ -646,6 +647,6 @@ final class DirectoryGroup implements AutoCloseable {
         }
         open.log.close();
         open.files.close();
-        
+
     }
 }

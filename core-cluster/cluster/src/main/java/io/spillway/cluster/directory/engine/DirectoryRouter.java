@@ -52,7 +52,9 @@ final class DirectoryRouter {
     private final Scope scope;
 
     /** Which buckets the lists of buckets and of work contain. */
-    enum Scope { ALL, LED }
+    enum Scope {
+        ALL, LED
+    }
 
     DirectoryRouter(HostedGroups hosted, DirectorySettings settings, Clock clock, RandomGenerator random, Scope scope) {
         this.hosted = hosted;
@@ -168,7 +170,8 @@ final class DirectoryRouter {
 
     /** Proposes what only the root's leader of this term may decide. */
     Outcome proposeHere(long term, Command command) {
-        return new RoutedProposal(this, newOperation(), Origin.APPLIANCE, command, OptionalLong.of(term)).send(Directory.PATIENCE);
+        return new RoutedProposal(this, newOperation(), Origin.APPLIANCE, command, OptionalLong.of(term))
+                .send(Directory.PATIENCE);
     }
 
     BucketHome home(Command command) {
@@ -244,7 +247,8 @@ final class DirectoryRouter {
             try {
                 RemoteGroup remote = root.remote(group);
                 ContainerSettings _ = remoteSettings.fetch(group, bucket);
-                remote.sources(() -> true).fetch(bucket.value(), remote.leader().applied(), OptionalLong.empty(), snapshot);
+                remote.sources(() -> true).fetch(bucket.value(), remote.leader().applied(), OptionalLong.empty(),
+                        snapshot);
                 try (ContainerFile file = ContainerFile.open(snapshot, bucket)) {
                     if (!file.handoff().serves()) {
                         throw new RefusedCall(RefusedCall.GONE, "the bucket is moving to another group");
@@ -261,7 +265,8 @@ final class DirectoryRouter {
         T from(int group) throws IOException;
     }
 
-    private <T> T route(ContainerRef bucket, Function<ContainerFile, T> here, RemoteRead<T> there) throws ObjectStoreException {
+    private <T> T route(ContainerRef bucket, Function<ContainerFile, T> here, RemoteRead<T> there)
+            throws ObjectStoreException {
         Optional<DirectoryGroup> only = only();
         if (only.isPresent()) {
             return only.get().use(bucket, here);
@@ -284,12 +289,15 @@ final class DirectoryRouter {
             if (CopySources.isRefusal(failure, GroupService.DAMAGED)) {
                 throw new ObjectStoreException.Damaged(String.valueOf(failure.getMessage()), failure);
             }
-            if (CopySources.isRefusal(failure, RefusedCall.GONE) && root.catchUp() && namespace().byRef(bucket).isEmpty()) {
-                throw new ObjectStoreException.Unavailable("bucket " + bucket + " is no longer there", RemoteGroup.DOWN_AFTER);
+            if (CopySources.isRefusal(failure, RefusedCall.GONE) && root.catchUp()
+                    && namespace().byRef(bucket).isEmpty()) {
+                throw new ObjectStoreException.Unavailable("bucket " + bucket + " is no longer there",
+                        RemoteGroup.DOWN_AFTER);
             }
             if (CopySources.isRefusal(failure, RefusedCall.FAILED) || root.remote(group).isDown()
                     || System.nanoTime() - deadline > 0 || !DirectoryGroup.pause()) {
-                throw new ObjectStoreException.Unavailable(String.valueOf(failure.getMessage()), RemoteGroup.DOWN_AFTER, failure);
+                throw new ObjectStoreException.Unavailable(String.valueOf(failure.getMessage()), RemoteGroup.DOWN_AFTER,
+                        failure);
             }
         }
     }

@@ -123,7 +123,8 @@ public final class DirectoryStream {
      */
     public void acknowledge(ContainerRef container, String follower, long position, boolean points, boolean all)
             throws ObjectStoreException {
-        Outcome.Applied _ = propose(new CarryOut(container, follower, position, points, all, router.settings().graces()))
+        Outcome.Applied _ = propose(
+                new CarryOut(container, follower, position, points, all, router.settings().graces()))
                 .applied();
     }
 

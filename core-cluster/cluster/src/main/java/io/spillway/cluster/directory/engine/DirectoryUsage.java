@@ -40,7 +40,8 @@ final class DirectoryUsage {
     synchronized int countNext(int limit) throws ObjectStoreException {
         if (!uploadsCounted && countsUploads()) {
             // An upgrade and a restore leave open uploads that were never counted.
-            for (var page = router.index().withOpenUploads(Optional.empty(), limit); !page.isEmpty(); page = router.index()
+            for (var page = router.index().withOpenUploads(Optional.empty(), limit); !page.isEmpty(); page = router
+                    .index()
                     .withOpenUploads(Optional.of(page.getLast()), limit)) {
                 int _ = count(page);
             }

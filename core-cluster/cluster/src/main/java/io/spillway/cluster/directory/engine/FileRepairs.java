@@ -195,14 +195,17 @@ final class FileRepairs implements GroupApplier.Damages {
         List<NodeAddress> members = group.members().stream().map(GroupMember::addressOf).toList();
         byte[] own = state(group, ref);
         long applied = Math.max(group.appliedIndex(), group.applier().applied().index());
-        Copies found = members.isEmpty() || Copies.values()[own[0]] == Copies.SOME ? Copies.UNKNOWN : Copies.values()[own[0]];
+        Copies found = members.isEmpty() || Copies.values()[own[0]] == Copies.SOME
+                ? Copies.UNKNOWN
+                : Copies.values()[own[0]];
         for (NodeAddress member : members) {
             if (member.equals(others.self().address())) {
                 continue;
             }
             try {
                 byte[] answer = others.client(member).call("GET",
-                        others.path(DirectoryService.INTACT + "?file=" + ref + "&applied=" + applied), new byte[0], ASKING);
+                        others.path(DirectoryService.INTACT + "?file=" + ref + "&applied=" + applied), new byte[0],
+                        ASKING);
                 Copies theirs = Copies.values()[answer[0]];
                 if (theirs == Copies.SOME || theirs == Copies.ABANDONED) {
                     return theirs;
@@ -220,7 +223,8 @@ final class FileRepairs implements GroupApplier.Damages {
     }
 
     /** An abandoned bucket has no background work, and can only be dropped. */
-    static List<byte[]> applyAbandoned(ContainerRef ref, List<Operation> operations, Map<ContainerRef, ContainerWork> works) {
+    static List<byte[]> applyAbandoned(ContainerRef ref, List<Operation> operations,
+            Map<ContainerRef, ContainerWork> works) {
         List<byte[]> outcomes = new ArrayList<>();
         for (Operation operation : operations) {
             boolean drops = operation.command() instanceof ContainerCommand.DropFile;
@@ -228,7 +232,8 @@ final class FileRepairs implements GroupApplier.Damages {
             if (applies) {
                 works.put(ref, new ContainerWork(0, 0, OptionalLong.empty(), 0, 0, false, false, false, true, drops));
             }
-            outcomes.add(CommandCodec.encode(applies ? new Outcome.Done() : new Outcome.Refused(new Refusal.Damaged(ContainerFiles.ABANDONED))));
+            outcomes.add(CommandCodec.encode(
+                    applies ? new Outcome.Done() : new Outcome.Refused(new Refusal.Damaged(ContainerFiles.ABANDONED))));
         }
         return outcomes;
     }

@@ -125,12 +125,15 @@ public final class ForcedQuorum {
                 // The other nodes stay. Former members cannot reach the new name, and drop their replicas for the new generation.
                 GroupMap.Group root = map.group(GroupMap.ROOT).recoveredBy(GroupMap.Replica.on(self.node()));
                 founder = self.named(root.wanted().getFirst().name());
-                new GroupFolders(settings.folder()).label(GroupMap.ROOT, new GroupFolders.Label(founder.name(), root.generation()));
+                new GroupFolders(settings.folder()).label(GroupMap.ROOT,
+                        new GroupFolders.Label(founder.name(), root.generation()));
                 commands.add(new NamespaceCommand.SwapSetting(GroupMap.SETTING, map.text(), map.with(root).text()));
             }
             List<byte[]> _ = applier.apply(end, commands.stream().map(command -> CommandCodec.encode(
-                    time.operation(new OperationId(HexId.inOrderOfTime(clock.millis(), random)), Origin.APPLIANCE, command)
-                            .at(files.namespace().level()))).toList());
+                    time.operation(new OperationId(HexId.inOrderOfTime(clock.millis(), random)), Origin.APPLIANCE,
+                            command)
+                            .at(files.namespace().level())))
+                    .toList());
             files.index().noteTime(applier.time(), time.passed(), end.index());
             files.index().logged().flush();
             files.namespace().logged().flush();
@@ -140,7 +143,8 @@ public final class ForcedQuorum {
     }
 
     /** An old map would delete newer replicas, and point to files that have moved. Running nodes have cached the latest one. */
-    private static Map<String, String> newestGroupSettings(GroupMember self, GroupMap map, long applied, Map<String, String> own) {
+    private static Map<String, String> newestGroupSettings(GroupMember self, GroupMap map, long applied,
+            Map<String, String> own) {
         var fallback = new NodeCalls.GroupSettings(map.group(GroupMap.ROOT).generation(), applied, own);
         try (OtherMembers others = new OtherMembers(self)) {
             return map.nodes().stream().map(node -> {
@@ -157,7 +161,9 @@ public final class ForcedQuorum {
     /** The other site may have changes that the survivor lacks, at positions that will now be used again. */
     static List<NamespaceCommand> fences(NamespaceFile namespace) {
         return namespace.sites().entrySet().stream()
-                .<NamespaceCommand>map(site -> NamespaceCommand.pairing(site.getKey(), Optional.of(site.getValue().in(SealedSite.Role.RESTORED)))).toList();
+                .<NamespaceCommand>map(site -> NamespaceCommand.pairing(site.getKey(),
+                        Optional.of(site.getValue().in(SealedSite.Role.RESTORED))))
+                .toList();
     }
 
     /** Whether the cluster has a group map, so that other nodes hold metadata which a recovery must keep. */

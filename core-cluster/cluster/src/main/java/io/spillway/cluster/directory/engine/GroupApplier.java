@@ -357,7 +357,8 @@ final class GroupApplier implements BatchApplier {
             }
             Gap gap = held.get(ref);
             boolean resumes = gap != null
-                    && operations.stream().map(Operation::command).anyMatch(new ContainerCommand.ResumeFile(ref, gap.from)::equals);
+                    && operations.stream().map(Operation::command)
+                            .anyMatch(new ContainerCommand.ResumeFile(ref, gap.from)::equals);
             if (resumes) {
                 return resume(position, ref, operations);
             }
@@ -391,9 +392,11 @@ final class GroupApplier implements BatchApplier {
             return skipped;
         });
         held.remove(ref);
-        return operations.stream().map(operation -> CommandCodec.encode(operation.command() instanceof ContainerCommand.ResumeFile
-                ? new Outcome.Done()
-                : new Outcome.Unknown("the bucket has a damaged row"))).toList();
+        return operations.stream()
+                .map(operation -> CommandCodec.encode(operation.command() instanceof ContainerCommand.ResumeFile
+                        ? new Outcome.Done()
+                        : new Outcome.Unknown("the bucket has a damaged row")))
+                .toList();
     }
 
     /** Makes the file of a container that is new. Answers false if there is no such container. */

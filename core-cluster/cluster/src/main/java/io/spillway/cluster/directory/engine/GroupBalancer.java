@@ -31,29 +31,27 @@ public final class GroupBalancer {
     private final Duration replaceAfter;
     private final Map<String, Long> missingSince = new HashMap<>();
     private final Set<Integer> changing = ConcurrentHashMap.newKeySet();
-    
 
     /** @param replaceAfter how long a member may be missing */
-    public GroupBalancer(DirectoryEngine directory, Supplier<GroupPlanner.Conditions> conditions, Duration replaceAfter) {
+    public GroupBalancer(DirectoryEngine directory, Supplier<GroupPlanner.Conditions> conditions,
+            Duration replaceAfter) {
         this.groups = directory.groups();
         this.root = directory.router().root();
         this.conditions = conditions;
         this.replaceAfter = replaceAfter;
     }
 
-    
-
     public void run() {
         if (!root.leads() || !root.namespace().level().isAtLeast(FormatLevel.V24)
                 || !groups.isSpread() && groups.nodes().size() <= GroupPlanner.GROUP_SIZE) {
             missingSince.clear();
-            
+
             return;
         }
         GroupMap surveyed = groups.map();
         Set<Integer> busy = Set.copyOf(changing);
         GroupSurvey survey = groups.survey();
-        
+
         Set<String> lost = lost(surveyed, survey);
         try {
             GroupMap planned = new GroupPlanner(surveyed, survey, conditions.get(), lost).next(
@@ -62,10 +60,14 @@ public final class GroupBalancer {
             GroupMap next = new GroupMap(planned.nodes(), planned.groups().stream()
                     .map(group -> busy.contains(group.id()) ? surveyed.group(group.id()) : group).toList());
             groups.update(current -> current.equals(surveyed) ? next : current);
-            root.map().groups().stream().filter(group -> group.changing() && survey.leader(group).isPresent() && !group.members().isEmpty()
-                    && group.wanted().stream().allMatch(replica -> group.members().contains(replica) || survey.runs(replica))
-                    && !busy.contains(group.id())).forEach(this::change);
-            Optional<GroupPlanner.Transfer> transfer = new GroupPlanner(root.map(), survey, conditions.get(), lost).transfer();
+            root.map().groups().stream()
+                    .filter(group -> group.changing() && survey.leader(group).isPresent() && !group.members().isEmpty()
+                            && group.wanted().stream()
+                                    .allMatch(replica -> group.members().contains(replica) || survey.runs(replica))
+                            && !busy.contains(group.id()))
+                    .forEach(this::change);
+            Optional<GroupPlanner.Transfer> transfer = new GroupPlanner(root.map(), survey, conditions.get(), lost)
+                    .transfer();
             if (transfer.isPresent()) {
                 root.remote(transfer.get().group()).leader().transferLeadership(transfer.get().to());
             }
@@ -78,10 +80,13 @@ public final class GroupBalancer {
     private Set<String> lost(GroupMap map, GroupSurvey survey) {
         long now = System.nanoTime();
         Set<String> missing = map.groups().stream().flatMap(group -> group.replicas().stream().filter(
-                replica -> !survey.runs(replica) && (survey.absent().contains(replica.name()) || group.members().contains(replica) || !survey.nodes().contains(replica.node()))))
+                replica -> !survey.runs(replica) && (survey.absent().contains(replica.name())
+                        || group.members().contains(replica) || !survey.nodes().contains(replica.node()))))
                 .map(Replica::name).collect(Collectors.toSet());
         missingSince.keySet().retainAll(missing);
-        return missing.stream().filter(name -> survey.absent().contains(name) || now - missingSince.computeIfAbsent(name, _ -> now) > replaceAfter.toNanos())
+        return missing.stream()
+                .filter(name -> survey.absent().contains(name)
+                        || now - missingSince.computeIfAbsent(name, _ -> now) > replaceAfter.toNanos())
                 .collect(Collectors.toSet());
     }
 

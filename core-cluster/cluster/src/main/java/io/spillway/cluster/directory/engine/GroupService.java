@@ -70,7 +70,9 @@ final class GroupService implements NodeCall.Service, NodeCalls {
                 default -> new DirectoryService(replica(id), containers, groups).serve(call);
             }
         } catch (UncheckedIOException e) {
-            throw e.getCause() instanceof RefusedCall refused ? refused : new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
+            throw e.getCause() instanceof RefusedCall refused
+                    ? refused
+                    : new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
         }
     }
 
@@ -79,7 +81,9 @@ final class GroupService implements NodeCall.Service, NodeCalls {
             call.answer(200, handler.send(call.body().readNBytes(LARGEST)));
         } catch (IOException e) {
             // A caller that has timed out and hung up is not worth a warning.
-            throw e instanceof RefusedCall refused ? refused : new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
+            throw e instanceof RefusedCall refused
+                    ? refused
+                    : new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
         }
     }
 
@@ -102,7 +106,8 @@ final class GroupService implements NodeCall.Service, NodeCalls {
         };
     }
 
-    private static <T> T use(DirectoryGroup group, ContainerRef bucket, Function<ContainerFile, T> query) throws RefusedCall {
+    private static <T> T use(DirectoryGroup group, ContainerRef bucket, Function<ContainerFile, T> query)
+            throws RefusedCall {
         try {
             return group.useIfServed(bucket, query);
         } catch (ObjectStoreException e) {
@@ -115,13 +120,16 @@ final class GroupService implements NodeCall.Service, NodeCalls {
     public Report replicas() {
         // A replica on a failed disk counts as missing, so that it is replaced.
         return new Report(hosted.all().values().stream().filter(replica -> replica.log().takesProposals())
-                .map(replica -> replica.status(groups.mayLead())).toList(), hosted.absent(), hosted.damages(), hosted.standstill()
-                        .map(stop -> new ContainerFiles.Damage("on " + root.others().self().address() + ", " + stop.message(), stop.since(), 1)));
+                .map(replica -> replica.status(groups.mayLead())).toList(), hosted.absent(), hosted.damages(),
+                hosted.standstill()
+                        .map(stop -> new ContainerFiles.Damage(
+                                "on " + root.others().self().address() + ", " + stop.message(), stop.since(), 1)));
     }
 
     @Override
     public GroupSettings groupSettings() {
-        return new GroupSettings(root.generation(), root.namespace().appliedIndex(), root.namespace().settings(GroupMap.PREFIX));
+        return new GroupSettings(root.generation(), root.namespace().appliedIndex(),
+                root.namespace().settings(GroupMap.PREFIX));
     }
 
     @Override
@@ -177,8 +185,10 @@ final class GroupService implements NodeCall.Service, NodeCalls {
             while (reached < Math.min(end, after + MAX_ENTRIES) && bytes.get() < MAX_BYTES) {
                 group.log().read(++reached, (position, operations) -> {
                     var own = new RootFeed.Entry(position, operations.stream()
-                            .filter(operation -> CommandCodec.decodeOperation(operation).command() instanceof ContainerCommand command
-                                    && command.container().equals(bucket)).toList());
+                            .filter(operation -> CommandCodec.decodeOperation(operation)
+                                    .command() instanceof ContainerCommand command
+                                    && command.container().equals(bucket))
+                            .toList());
                     if (!own.operations().isEmpty()) {
                         entries.add(own);
                         bytes.addAndGet(own.size());

@@ -59,7 +59,8 @@ public final class Groups {
     public GroupMap map() {
         return router.only().map(DirectoryGroup::members).filter(members -> !members.isEmpty()).map(peers -> {
             List<Replica> members = peers.stream().map(GroupMember::replica).toList();
-            return new GroupMap(members.stream().map(member -> new Node(member.name(), member.address(), false)).toList(),
+            return new GroupMap(
+                    members.stream().map(member -> new Node(member.name(), member.address(), false)).toList(),
                     List.of(new Group(GroupMap.ROOT, 0, members, members)));
         }).orElseGet(root::map);
     }
@@ -70,7 +71,9 @@ public final class Groups {
     }
 
     boolean isListed(String name) {
-        return isSpread() ? map().node(GroupMap.nodeOf(name)).isPresent() : nodes().stream().map(Peer::name).anyMatch(name::equals);
+        return isSpread()
+                ? map().node(GroupMap.nodeOf(name)).isPresent()
+                : nodes().stream().map(Peer::name).anyMatch(name::equals);
     }
 
     public int groupOf(ContainerRef bucket) {
@@ -214,7 +217,7 @@ public final class Groups {
                         + " cannot spare node " + node + " now; run: spillway services decommission " + node);
             }
         }
-        
+
     }
 
     /**
@@ -231,21 +234,25 @@ public final class Groups {
         for (Replica replica : group.replicas()) {
             if (map.node(replica.node()).isPresent() && !survey.nodes().contains(replica.node())) {
                 throw new IllegalArgumentException("node " + replica.node() + " is a member of group " + id
-                        + " and may return. Start it, which loses nothing, or run: spillway cluster remove " + replica.node());
+                        + " and may return. Start it, which loses nothing, or run: spillway cluster remove "
+                        + replica.node());
             }
         }
         for (Replica member : group.members()) {
-            if (map.node(member.node()).isPresent() && !survey.runs(member) && !survey.absent().contains(member.name())) {
+            if (map.node(member.node()).isPresent() && !survey.runs(member)
+                    && !survey.absent().contains(member.name())) {
                 throw new IllegalArgumentException("node " + member.node() + " has files of group " + id
                         + " that it has not opened; see its log. To give them up, remove that node");
             }
         }
         Optional<Node> survivor = group.replicas().stream().flatMap(replica -> survey.of(replica).stream())
-                .max(Comparator.comparingLong(GroupSurvey.Status::applied)).flatMap(status -> map.node(GroupMap.nodeOf(status.name())));
-        
+                .max(Comparator.comparingLong(GroupSurvey.Status::applied))
+                .flatMap(status -> map.node(GroupMap.nodeOf(status.name())));
+
         try {
             // Chunks of lost writes must not be swept as orphans, and another site may be ahead now.
-            new RestoreLosses(new DirectoryTexts(router), router.settings().folder()).publishRecovery(router.clock().instant());
+            new RestoreLosses(new DirectoryTexts(router), router.settings().folder())
+                    .publishRecovery(router.clock().instant());
             for (NamespaceCommand fence : ForcedQuorum.fences(root.namespace())) {
                 Outcome.Applied _ = router.propose(fence).applied();
             }
@@ -275,7 +282,8 @@ public final class Groups {
 
     void swap(String name, String expected, String value) throws IOException {
         try {
-            Outcome.Applied _ = router.proposeHere(root.term(), new NamespaceCommand.SwapSetting(name, expected, value)).applied();
+            Outcome.Applied _ = router.proposeHere(root.term(), new NamespaceCommand.SwapSetting(name, expected, value))
+                    .applied();
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }

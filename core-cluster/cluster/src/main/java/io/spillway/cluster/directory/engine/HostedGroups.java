@@ -66,7 +66,8 @@ final class HostedGroups implements AutoCloseable {
         this.ticks = ticks;
         this.random = random;
         this.root = new RootView(folders, member.map(OtherMembers::new), clock, ticks);
-        this.tasks = List.of(PeriodicTask.diskBound("directory-root", EVERY, () -> root.refresh(replica(GroupMap.ROOT))),
+        this.tasks = List.of(
+                PeriodicTask.diskBound("directory-root", EVERY, () -> root.refresh(replica(GroupMap.ROOT))),
                 PeriodicTask.diskBound("directory-groups", EVERY, this::reconcile));
         try {
             openRoot();
@@ -82,7 +83,8 @@ final class HostedGroups implements AutoCloseable {
     private void openRoot() throws IOException {
         DirectoryCopy.finish(settings.folder());
         List<NodeAddress> seeds = root.isAlone() ? List.of() : folders.seeds();
-        if (!seeds.isEmpty() && Files.exists(settings.folder()) && newestGeneration(seeds) > label(GroupMap.ROOT).generation()) {
+        if (!seeds.isEmpty() && Files.exists(settings.folder())
+                && newestGeneration(seeds) > label(GroupMap.ROOT).generation()) {
             LOG.warn("The root group was recovered without this node, which deletes its old replica");
             folders.discard(GroupMap.ROOT);
         }
@@ -176,7 +178,8 @@ final class HostedGroups implements AutoCloseable {
             Optional<Replica> own = group.on(self);
             Optional<DirectoryGroup> replica = replica(group.id());
             replica.ifPresent(open -> open.introduce(addresses(group)));
-            if (!own.map(Replica::name).equals(replica.map(DirectoryGroup::name)) || own.isEmpty() && stored.contains(group.id())) {
+            if (!own.map(Replica::name).equals(replica.map(DirectoryGroup::name))
+                    || own.isEmpty() && stored.contains(group.id())) {
                 workers.compute(group.id(), (id, worker) -> worker != null && worker.isAlive()
                         ? worker
                         : Thread.ofPlatform().name("directory-group-" + id).daemon().start(() -> work(id, self)));
@@ -189,7 +192,8 @@ final class HostedGroups implements AutoCloseable {
     private void work(int id, String self) {
         try {
             DirectoryCopy.finish(folders.of(id));
-            if (Files.exists(folders.of(id)) && root.map().group(id).on(self).map(Replica::name).equals(Optional.of(label(id).name()))) {
+            if (Files.exists(folders.of(id))
+                    && root.map().group(id).on(self).map(Replica::name).equals(Optional.of(label(id).name()))) {
                 if (replica(id).isEmpty()) {
                     DirectoryGroup _ = open(id);
                 }
@@ -202,7 +206,8 @@ final class HostedGroups implements AutoCloseable {
                 LOG.warn("This node's replica of metadata group {} is not ready; retrying: {}", id, e.getMessage());
                 Group group = root.map().group(id);
                 if (failures.merge(id, 1, Integer::sum) % ATTEMPTS == 0) {
-                    group.on(self).filter(own -> !group.members().contains(own)).ifPresent(own -> absent.put(own.name(), System.nanoTime()));
+                    group.on(self).filter(own -> !group.members().contains(own))
+                            .ifPresent(own -> absent.put(own.name(), System.nanoTime()));
                 }
                 boolean _ = DirectoryGroup.pause(RETRY);
             }
@@ -253,7 +258,8 @@ final class HostedGroups implements AutoCloseable {
         } else {
             folders.discard(id);
             GroupFiles.open(settings.withFolder(folder), clock).close();
-            ReplicatedLog.found(Files.createDirectories(folder.resolve("raft")), new LogPosition(1, 0), founder.membership());
+            ReplicatedLog.found(Files.createDirectories(folder.resolve("raft")), new LogPosition(1, 0),
+                    founder.membership());
         }
         try (WorkIndex index = WorkIndex.open(folder.resolve(FileTransfer.INDEX), false)) {
             for (ContainerRef bucket : root.namespace().groups().buckets(id, Optional.empty(), Integer.MAX_VALUE)) {

@@ -49,7 +49,8 @@ final class IncomingBucket {
         this.move = move;
         this.destination = destination;
         this.source = source.leader();
-        this.sources = source.sources("move-" + UUID.randomUUID(), () -> !cancelled && !destination.isClosed() && destination.room().forBytes());
+        this.sources = source.sources("move-" + UUID.randomUUID(),
+                () -> !cancelled && !destination.isClosed() && destination.room().forBytes());
         this.file = FileTransfer.scratch(destination.settings().folder());
     }
 
@@ -72,7 +73,8 @@ final class IncomingBucket {
         } catch (TimeoutException _) {
             return false;
         } catch (ExecutionException e) {
-            throw new RefusedCall(RefusedCall.FAILED, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+            throw new RefusedCall(RefusedCall.FAILED,
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this node is stopping");
@@ -101,7 +103,8 @@ final class IncomingBucket {
             return complete;
         } catch (IOException e) {
             throw new UncheckedIOException(e instanceof InterruptedIOException && !destination.room().forBytes()
-                    ? "its metadata disk is nearly full; free some space, or name another group" : e.getMessage(), e);
+                    ? "its metadata disk is nearly full; free some space, or name another group"
+                    : e.getMessage(), e);
         }
     }
 
@@ -157,7 +160,8 @@ final class IncomingBucket {
         switch (handoff.step()) {
             case EXPECT -> {
                 if (fileIs.test(file -> file.work().dropped()) || !files.containers().exists(bucket)
-                        && files.index().known(bucket) != WorkIndex.Known.MADE && !files.index().isAhead(bucket, position.index())) {
+                        && files.index().known(bucket) != WorkIndex.Known.MADE
+                        && !files.index().isAhead(bucket, position.index())) {
                     Path placeholder = ready.resolveSibling("incoming.db");
                     delete(placeholder);
                     HandoffState.createPlaceholder(placeholder, handoff, before);

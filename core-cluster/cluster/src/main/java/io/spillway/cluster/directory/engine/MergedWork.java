@@ -59,13 +59,15 @@ final class MergedWork implements WorkQueries {
     @Override
     public boolean isDrained(ContainerRef ref) {
         BucketHome home = router.root().home(ref);
-        return home.phase() == BucketHome.Phase.SETTLED && ask(home.group(), index -> index.isDrained(ref)).orElse(false);
+        return home.phase() == BucketHome.Phase.SETTLED
+                && ask(home.group(), index -> index.isDrained(ref)).orElse(false);
     }
 
     /** Only groups that answer count: a run for the others could do nothing but raise a false alarm. */
     boolean anyLifecycle() {
         return router.root().map().groups().stream().map(Group::id).filter(router::lists)
-                .anyMatch(group -> ask(group, index -> !index.withLifecycle(Optional.empty(), 1).isEmpty()).orElse(false));
+                .anyMatch(group -> ask(group, index -> !index.withLifecycle(Optional.empty(), 1).isEmpty())
+                        .orElse(false));
     }
 
     private List<ContainerRef> page(BiFunction<WorkQueries, Optional<ContainerRef>, List<ContainerRef>> query,
@@ -73,9 +75,11 @@ final class MergedWork implements WorkQueries {
         return router.page(last -> {
             Optional<ContainerRef> from = last.or(() -> after);
             return router.root().map().groups().stream().map(Group::id).filter(router::lists)
-                    .gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, group -> ask(group, index -> query.apply(index, from))
-                            .orElseGet(() -> router.namespace().groups().buckets(group, from, limit))))
-                    .flatMap(List::stream).distinct().sorted(Comparator.comparing(ContainerRef::value)).limit(limit).toList();
+                    .gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES,
+                            group -> ask(group, index -> query.apply(index, from))
+                                    .orElseGet(() -> router.namespace().groups().buckets(group, from, limit))))
+                    .flatMap(List::stream).distinct().sorted(Comparator.comparing(ContainerRef::value)).limit(limit)
+                    .toList();
         }, Function.identity(), limit);
     }
 
@@ -83,7 +87,8 @@ final class MergedWork implements WorkQueries {
         try {
             return Optional.of(query.apply(router.local(group).<WorkQueries>map(local -> local.files().index())
                     .orElseGet(() -> RemoteCalls.client(WorkQueries.class,
-                            request -> router.root().remote(group).call(GroupService.WORK, request, RemoteGroup.TIMEOUT)))));
+                            request -> router.root().remote(group).call(GroupService.WORK, request,
+                                    RemoteGroup.TIMEOUT)))));
         } catch (UncheckedIOException _) {
             return Optional.empty();
         }

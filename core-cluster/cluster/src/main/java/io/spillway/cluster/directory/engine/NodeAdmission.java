@@ -17,10 +17,12 @@ final class NodeAdmission {
     private NodeAdmission() {}
 
     /** Asks the root's leader to list a new node. Returns false if the node must join the root instead. */
-    static boolean request(GroupFolders folders, GroupMember joining, List<NodeAddress> nodes, String replaced) throws IOException {
+    static boolean request(GroupFolders folders, GroupMember joining, List<NodeAddress> nodes, String replaced)
+            throws IOException {
         try (OtherMembers others = new OtherMembers(joining)) {
             LeaderCalls leader = RemoteCalls.client(LeaderCalls.class, request -> {
-                try (NodeClient.Answer answer = others.askLeader(nodes, GroupService.LEADER, request, Directory.PATIENCE)) {
+                try (NodeClient.Answer answer = others.askLeader(nodes, GroupService.LEADER, request,
+                        Directory.PATIENCE)) {
                     return answer.body().readAllBytes();
                 }
             });

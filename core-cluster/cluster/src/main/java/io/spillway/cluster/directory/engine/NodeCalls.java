@@ -13,7 +13,8 @@ import io.spillway.cluster.directory.topology.GroupSurvey;
 interface NodeCalls {
     Report replicas() throws IOException;
 
-    record Report(List<GroupSurvey.Status> running, List<String> absent, Map<ContainerRef, ContainerFiles.Damage> damages,
+    record Report(List<GroupSurvey.Status> running, List<String> absent,
+            Map<ContainerRef, ContainerFiles.Damage> damages,
             Optional<ContainerFiles.Damage> standstill) {}
 
     /** The group map and the homes as this node knows them. */

@@ -20,7 +20,7 @@ final class OperationTrimmer {
 
     static void run(DirectoryRouter router, Instant now) {
         List<ContainerRef> page = router.activeRefs(Optional.empty(), PAGE);
-        while (!page.isEmpty()  && router.level().isAtLeast(FormatLevel.V24)) {
+        while (!page.isEmpty() && router.level().isAtLeast(FormatLevel.V24)) {
             page.forEach(container -> trim(router, container, now));
             page = router.activeRefs(Optional.of(page.getLast()), PAGE);
         }

@@ -112,7 +112,8 @@ final class OtherMembers implements AutoCloseable {
         return leader(log).flatMap(leader -> {
             try {
                 return Optional.of(ReadBarrier.Index
-                        .decode(leader.call("GET", path(DirectoryService.READ_INDEX), new byte[0], ReadBarrier.TIMEOUT)));
+                        .decode(leader.call("GET", path(DirectoryService.READ_INDEX), new byte[0],
+                                ReadBarrier.TIMEOUT)));
             } catch (IOException _) {
                 return Optional.empty();
             }
@@ -124,7 +125,8 @@ final class OtherMembers implements AutoCloseable {
         return askLeader(members, path, new byte[0], patience);
     }
 
-    NodeClient.Answer askLeader(List<NodeAddress> members, String path, byte[] body, Duration patience) throws IOException {
+    NodeClient.Answer askLeader(List<NodeAddress> members, String path, byte[] body, Duration patience)
+            throws IOException {
         IOException last = new ConnectException("there is no other node");
         for (NodeAddress address : members) {
             if (!isSelf(address)) {

@@ -60,7 +60,8 @@ final class RemoteGroup {
 
     /** @param holder of the lease on the group's log */
     CopySources sources(String holder, BooleanSupplier wanted) {
-        return new CopySources(others.of(id, holder).outside(id), Stream.concat(Stream.ofNullable(leader), members.get().stream()).toList(), wanted);
+        return new CopySources(others.of(id, holder).outside(id),
+                Stream.concat(Stream.ofNullable(leader), members.get().stream()).toList(), wanted);
     }
 
     /** @throws RefusedCall with CONFLICT if no leader has taken the call */
@@ -114,7 +115,8 @@ final class RemoteGroup {
 
     private boolean leads(NodeAddress member) {
         try {
-            byte[] _ = others.client(member).call("GET", others.path(DirectoryService.READ_INDEX), new byte[0], PROBE_TIMEOUT);
+            byte[] _ = others.client(member).call("GET", others.path(DirectoryService.READ_INDEX), new byte[0],
+                    PROBE_TIMEOUT);
             return true;
         } catch (IOException _) {
             return false;

@@ -37,7 +37,8 @@ final class RemoteSettings {
     ContainerSettings fetch(int group, ContainerRef bucket) throws IOException {
         long askedAt = System.nanoTime();
         Optional<Known> known = Optional.ofNullable(cache.get(bucket)).filter(last -> last.group == group);
-        LeaderCalls.Settings answer = root.remote(group).leader().settings(bucket, known.map(Known::version).orElse(-1L));
+        LeaderCalls.Settings answer = root.remote(group).leader().settings(bucket,
+                known.map(Known::version).orElse(-1L));
         if (!answer.takesInline()) {
             fullAt = System.nanoTime();
         }

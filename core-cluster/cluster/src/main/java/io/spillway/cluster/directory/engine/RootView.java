@@ -141,7 +141,8 @@ final class RootView implements AutoCloseable {
     }
 
     RemoteGroup remote(int group) {
-        return remotes.computeIfAbsent(group, _ -> new RemoteGroup(group, others(), () -> addresses(group), () -> !closed));
+        return remotes.computeIfAbsent(group,
+                _ -> new RemoteGroup(group, others(), () -> addresses(group), () -> !closed));
     }
 
     private List<NodeAddress> addresses(int group) {
@@ -152,7 +153,8 @@ final class RootView implements AutoCloseable {
         map().groups().stream().filter(known -> known.id() == group).flatMap(known -> known.replicas().stream())
                 .forEach(member -> found.add(NodeAddress.parse(member.address())));
         if (group == GroupMap.ROOT) {
-            replica().ifPresent(replica -> replica.members().forEach(member -> found.add(GroupMember.addressOf(member))));
+            replica().ifPresent(
+                    replica -> replica.members().forEach(member -> found.add(GroupMember.addressOf(member))));
             List<NodeAddress> guesses = new ArrayList<>(seeds);
             Collections.shuffle(guesses);
             guesses.stream().limit(GUESSES).forEach(found::add);
@@ -251,11 +253,13 @@ final class RootView implements AutoCloseable {
     }
 
     boolean confirmedWithin(Duration time) {
-        return System.nanoTime() - (source instanceof Cached(RootCache cache) ? cache.confirmedAt() : confirmedAt) < time.toNanos();
+        return System.nanoTime()
+                - (source instanceof Cached(RootCache cache) ? cache.confirmedAt() : confirmedAt) < time.toNanos();
     }
 
     private static ObjectStoreException.Unavailable unreachable() {
-        return new ObjectStoreException.Unavailable("this node cannot reach a quorum of the root group", RemoteGroup.DOWN_AFTER);
+        return new ObjectStoreException.Unavailable("this node cannot reach a quorum of the root group",
+                RemoteGroup.DOWN_AFTER);
     }
 
     @Override

@@ -61,7 +61,8 @@ final class RoutedProposal {
             outcome = attempt(group, Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
             inDoubt |= outcome instanceof Outcome.Unknown;
         } while ((outcome instanceof Outcome.Unknown || outcome instanceof Outcome.Refused(Refusal.Busy _))
-                && root.map().exists() && !isDeposed() && !root.remote(group).isDown() && deadline - System.nanoTime() > 0
+                && root.map().exists() && !isDeposed() && !root.remote(group).isDown()
+                && deadline - System.nanoTime() > 0
                 && DirectoryGroup.pause());
         return inDoubt && outcome instanceof Outcome.Refused(Refusal refusal)
                 && (refusal instanceof Refusal.Busy || refusal instanceof Refusal.NoRoom)
@@ -80,7 +81,8 @@ final class RoutedProposal {
         Duration slice = root.map().exists() && left.compareTo(RemoteGroup.TIMEOUT) > 0 ? RemoteGroup.TIMEOUT : left;
         Optional<DirectoryGroup> local = router.local(group);
         if (local.isPresent()) {
-            return local.get().propose(id, origin, command, slice, group == GroupMap.ROOT ? rootTerm : OptionalLong.empty());
+            return local.get().propose(id, origin, command, slice,
+                    group == GroupMap.ROOT ? rootTerm : OptionalLong.empty());
         }
         Outcome outcome = forward(group, DirectoryService.PROPOSE, slice);
         if (command instanceof NamespaceCommand && outcome instanceof Outcome.Applied) {
@@ -97,8 +99,10 @@ final class RoutedProposal {
             return new Outcome.Refused(new Refusal.TooLarge(operation.length, limit));
         }
         try {
-            return CommandCodec.decodeOutcome(root.remote(group).call(route + "?patience=" + Math.max(1, timeout.toMillis())
-                    + (rootTerm.isPresent() ? "&root-term=" + rootTerm.getAsLong() : ""), operation, timeout.plusSeconds(1)));
+            return CommandCodec.decodeOutcome(root.remote(group)
+                    .call(route + "?patience=" + Math.max(1, timeout.toMillis())
+                            + (rootTerm.isPresent() ? "&root-term=" + rootTerm.getAsLong() : ""), operation,
+                            timeout.plusSeconds(1)));
         } catch (IOException e) {
             return new Outcome.Unknown(String.valueOf(e.getMessage()));
         }

@@ -180,8 +180,6 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
                         (one, other) -> new OpenUploads(one.count() + other.count(), one.bytes() + other.bytes())));
     }
 
-    
-
     @Override
     public List<ContainerRef> withGarbageDue(long now, Optional<ContainerRef> after, int limit) {
         return file.read(database -> database.all("""

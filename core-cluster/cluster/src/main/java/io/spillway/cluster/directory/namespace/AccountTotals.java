@@ -31,7 +31,8 @@ final class AccountTotals {
               account TEXT PRIMARY KEY, named INTEGER, listed INTEGER, objects INTEGER DEFAULT 0, bytes INTEGER DEFAULT 0,
               former INTEGER DEFAULT 0, former_bytes INTEGER DEFAULT 0, uploads INTEGER DEFAULT 0,
               part_bytes INTEGER DEFAULT 0) STRICT, WITHOUT ROWID;
-            """ + sum("meta1", BUCKET) + sum("usage", USAGE);
+            """
+            + sum("meta1", BUCKET) + sum("usage", USAGE);
 
     private AccountTotals() {}
 
@@ -52,7 +53,8 @@ final class AccountTotals {
     static long buckets(Database file, AccountName account) {
         return file.one(exist(file)
                 ? "SELECT named FROM account_total WHERE account=?"
-                : "SELECT count(*) FROM meta1 WHERE account=? AND state<>'DRAINING'", row -> row.number(1), account.value())
+                : "SELECT count(*) FROM meta1 WHERE account=? AND state<>'DRAINING'", row -> row.number(1),
+                account.value())
                 .orElse(0L);
     }
 

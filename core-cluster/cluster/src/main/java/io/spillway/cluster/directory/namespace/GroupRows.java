@@ -20,7 +20,8 @@ public final class GroupRows {
     /** More buckets than a node serves at a time. */
     private static final int CACHED = 16_384;
     /** A home's text begins with the group's number. */
-    private static final String HOMES = " FROM meta1 m LEFT JOIN setting s ON s.name='" + BucketHome.PREFIX + "'||m.ref ";
+    private static final String HOMES = " FROM meta1 m LEFT JOIN setting s ON s.name='" + BucketHome.PREFIX
+            + "'||m.ref ";
     private static final String GROUP = "coalesce(CAST(s.value AS INTEGER), 0)";
 
     private final LoggedFile file;
@@ -58,14 +59,16 @@ public final class GroupRows {
     /** A page of a group's buckets that have a file, deleted ones included. */
     public List<ContainerRef> buckets(int group, Optional<ContainerRef> after, int limit) {
         return file.read(database -> database.all(
-                "SELECT m.ref" + HOMES + "WHERE m.ref>? AND m.state NOT GLOB 'CREATING*' AND " + GROUP + "=? ORDER BY m.ref LIMIT ?",
+                "SELECT m.ref" + HOMES + "WHERE m.ref>? AND m.state NOT GLOB 'CREATING*' AND " + GROUP
+                        + "=? ORDER BY m.ref LIMIT ?",
                 row -> new ContainerRef(row.text(1)), after.map(ContainerRef::value).orElse(""), group, limit));
     }
 
     /** All active buckets, as they were last counted. */
     public List<BucketLoad> loads() {
-        return file.read(database -> database.all("SELECT m.ref, " + GROUP + ", coalesce(u.objects + u.former, 0)" + HOMES
-                + "LEFT JOIN usage u ON u.ref=m.ref WHERE m.state='ACTIVE'",
+        return file.read(database -> database.all(
+                "SELECT m.ref, " + GROUP + ", coalesce(u.objects + u.former, 0)" + HOMES
+                        + "LEFT JOIN usage u ON u.ref=m.ref WHERE m.state='ACTIVE'",
                 row -> new BucketLoad(new ContainerRef(row.text(1)), row.integer(2), row.number(3))));
     }
 }

@@ -84,7 +84,8 @@ final class NamespaceCommands {
     }
 
     private static Outcome reserve(Database file, ReserveName command, long now) {
-        if (NamespaceTable.site(file, command.name().namespace()).filter(site -> site.role() != SealedSite.Role.WRITES).isPresent()) {
+        if (NamespaceTable.site(file, command.name().namespace()).filter(site -> site.role() != SealedSite.Role.WRITES)
+                .isPresent()) {
             return new Outcome.Refused(new Refusal.Following());
         }
         Optional<ContainerEntry> holder = NamespaceRows.byName(file, command.name());

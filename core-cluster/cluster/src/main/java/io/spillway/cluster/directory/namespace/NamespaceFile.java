@@ -22,8 +22,8 @@ import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Namespace;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
@@ -145,7 +145,8 @@ public final class NamespaceFile implements AutoCloseable {
             }
             List<byte[]> outcomes = database.transaction(() -> applyAll(database, position, operations));
             if (operations.stream().map(Operation::command).anyMatch(
-                    command -> command instanceof NamespaceCommand.SwapSetting || command instanceof NamespaceCommand.Forget)) {
+                    command -> command instanceof NamespaceCommand.SwapSetting
+                            || command instanceof NamespaceCommand.Forget)) {
                 groups = new GroupRows(file);
             }
             if (operations.stream().anyMatch(NamespaceFile::changesNames)) {
@@ -162,7 +163,8 @@ public final class NamespaceFile implements AutoCloseable {
                             || command instanceof NamespaceCommand.RemoveAccount)) {
                 identityStamp = new Object();
             }
-            if (operations.stream().anyMatch(operation -> operation.command() instanceof NamespaceCommand.OfNamespace)) {
+            if (operations.stream()
+                    .anyMatch(operation -> operation.command() instanceof NamespaceCommand.OfNamespace)) {
                 namespaces = NamespaceTable.all(database, this::tell);
             }
             level = NamespaceSchema.FORMAT.levelOf(database);

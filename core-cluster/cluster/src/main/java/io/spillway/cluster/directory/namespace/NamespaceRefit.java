@@ -12,8 +12,8 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Namespace;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand;
@@ -93,8 +93,10 @@ public final class NamespaceRefit implements AutoCloseable {
     public void add(ContainerEntry entry) {
         NamespaceName namespace = entry.name().namespace();
         if (!NamespaceTable.exists(file, namespace)) {
-            LOG.warn("The backup lacks the settings of namespace {}; set them with: spillway namespace create", namespace);
-            NamespaceTable.put(file, new Namespace(namespace, "us-east-1", Optional.empty(), Optional.empty(), List.of()));
+            LOG.warn("The backup lacks the settings of namespace {}; set them with: spillway namespace create",
+                    namespace);
+            NamespaceTable.put(file,
+                    new Namespace(namespace, "us-east-1", Optional.empty(), Optional.empty(), List.of()));
         }
         NamespaceCommands.addAccount(file, entry.account());
         NamespaceRows.insert(file, entry);

@@ -152,7 +152,8 @@ final class NamespaceRows {
                 count.container().value(), count.account().value(), count.usage().objects(),
                 count.usage().bytes(), count.usage().former(), count.usage().formerBytes());
         count.uploads().ifPresent(open -> file.update(
-                "UPDATE usage SET uploads=?1, part_bytes=?2 WHERE ref=?3 AND (uploads, part_bytes)<>(?1,?2)", open.count(),
+                "UPDATE usage SET uploads=?1, part_bytes=?2 WHERE ref=?3 AND (uploads, part_bytes)<>(?1,?2)",
+                open.count(),
                 open.bytes(), count.container().value()));
     }
 

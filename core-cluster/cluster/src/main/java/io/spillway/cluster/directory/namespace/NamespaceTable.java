@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Namespace;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;

@@ -68,8 +68,9 @@ final class LogPort {
     /** Parameters of a server that calls its peers and opens no socket of its own. */
     static Parameters outboundOnly(Membership.Member member) {
         Parameters parameters = tls(member);
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (_, _) -> NettyServerBuilder.forAddress(LocalAddress.ANY)
-                .channelType(LocalServerChannel.class).bossEventLoopGroup(IDLE).workerEventLoopGroup(IDLE));
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters,
+                (_, _) -> NettyServerBuilder.forAddress(LocalAddress.ANY)
+                        .channelType(LocalServerChannel.class).bossEventLoopGroup(IDLE).workerEventLoopGroup(IDLE));
         return parameters;
     }
 
@@ -102,7 +103,8 @@ final class LogPort {
 
     private void failUnanswered() {
         unanswered.stream().filter(append -> !members.containsValue(append.member)).forEach(
-                append -> append.reply.completeExceptionally(new IOException("member " + append.member.id() + " has closed")));
+                append -> append.reply
+                        .completeExceptionally(new IOException("member " + append.member.id() + " has closed")));
     }
 
     private Object deliver(Method method, Object request) throws Throwable {
@@ -123,9 +125,11 @@ final class LogPort {
             if (request instanceof RequestVoteRequestProto) {
                 member.syncVote();
             }
-            if (request instanceof InstallSnapshotRequestProto offer && reply instanceof InstallSnapshotReplyProto answer
+            if (request instanceof InstallSnapshotRequestProto offer
+                    && reply instanceof InstallSnapshotReplyProto answer
                     && answer.getResult() == InstallSnapshotResult.ALREADY_INSTALLED
-                    && answer.getSnapshotIndex() + 1 == offer.getNotification().getFirstAvailableTermIndex().getIndex()) {
+                    && answer.getSnapshotIndex() + 1 == offer.getNotification().getFirstAvailableTermIndex()
+                            .getIndex()) {
                 member.machine().declinedSnapshot();
             }
             if (reply instanceof CompletableFuture<?> pending) {

@@ -143,7 +143,7 @@ final class LogStateMachine extends BaseStateMachine {
     /** The log is purged up to the answer; never past this, whatever is durable. */
     void keepBehind(long index) {
         purgeable = index;
-        
+
     }
 
     @Override

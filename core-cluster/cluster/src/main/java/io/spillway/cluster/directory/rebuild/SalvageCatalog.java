@@ -62,7 +62,8 @@ public final class SalvageCatalog implements AutoCloseable {
     }
 
     private synchronized Optional<ObjectKey> keyAfter(byte[] key) {
-        return file.one("SELECT key FROM item WHERE key>? ORDER BY key LIMIT 1", row -> ObjectKey.fromUtf8(row.bytes(1)), key);
+        return file.one("SELECT key FROM item WHERE key>? ORDER BY key LIMIT 1",
+                row -> ObjectKey.fromUtf8(row.bytes(1)), key);
     }
 
     /** Oldest first. A write that the backup lacks, though it has a later one, has probably failed: it goes below that one. */

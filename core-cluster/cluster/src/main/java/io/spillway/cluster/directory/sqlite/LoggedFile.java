@@ -234,7 +234,8 @@ public final class LoggedFile implements AutoCloseable {
 
     /** Returns the pages that are still only in the WAL. PASSIVE waits for nobody, and NOOP only counts. */
     private static long checkpoint(Database database, String mode) {
-        return database.one("PRAGMA main.wal_checkpoint(" + mode + ")", row -> row.number(2) - row.number(3)).orElse(0L);
+        return database.one("PRAGMA main.wal_checkpoint(" + mode + ")", row -> row.number(2) - row.number(3))
+                .orElse(0L);
     }
 
     /** A further connection, for {@link #step}. The caller closes it. */

@@ -38,7 +38,8 @@ public final class OnlineCopy {
 
     /** What a copy holds. */
     public interface Content {
-        Content ALL = new Content() {};
+        Content ALL = new Content() {
+        };
 
         /** Empty if the table stays empty in the copy. */
         default Optional<Table> rowsOf(Table table) {
@@ -86,7 +87,8 @@ public final class OnlineCopy {
         }
         reader.execute("PRAGMA temp_store=MEMORY");
         reader.update("ATTACH ? AS copy", copy.toString());
-        for (String pragma : List.of("journal_mode=OFF", "synchronous=OFF", "auto_vacuum=INCREMENTAL", "cache_size=-8192",
+        for (String pragma : List.of("journal_mode=OFF", "synchronous=OFF", "auto_vacuum=INCREMENTAL",
+                "cache_size=-8192",
                 "max_page_count=" + Math.clamp(maxBytes / pragma(reader, "page_size"), 1, Integer.MAX_VALUE),
                 "application_id=" + pragma(reader, "application_id"), "user_version=" + reader.version())) {
             reader.execute("PRAGMA copy." + pragma);
@@ -168,7 +170,8 @@ public final class OnlineCopy {
         String rest = (cursor.isEmpty() ? "true" : "(" + key + ")>" + values) + " ORDER BY " + key;
         Object[] after = cursor.orElse(new Object[0]);
         reader.update(table.copyWhere(rest + " LIMIT " + PAGE + " ON CONFLICT DO NOTHING"), after);
-        cursor = reader.one("SELECT %s FROM main.%s WHERE %s LIMIT 1 OFFSET %s".formatted(key, table.name(), rest, PAGE - 1),
+        cursor = reader.one(
+                "SELECT %s FROM main.%s WHERE %s LIMIT 1 OFFSET %s".formatted(key, table.name(), rest, PAGE - 1),
                 Row::key, after);
         cursor.ifPresentOrElse(
                 last -> reader.update(table.copyWhere("(" + key + ")=" + values + " ON CONFLICT DO NOTHING"), last),

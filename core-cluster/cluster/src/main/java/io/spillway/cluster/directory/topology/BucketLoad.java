@@ -35,7 +35,8 @@ public record BucketLoad(ContainerRef bucket, int group, long objects) {
         Map<Integer, Long> loads = byGroup(buckets, groups);
         Map<ContainerRef, Integer> moves = new LinkedHashMap<>();
         for (BucketLoad bucket : buckets.stream().sorted(Comparator
-                .comparing((BucketLoad each) -> each.group != GroupMap.ROOT).thenComparingLong(each -> -each.objects)).toList()) {
+                .comparing((BucketLoad each) -> each.group != GroupMap.ROOT).thenComparingLong(each -> -each.objects))
+                .toList()) {
             int to = lightest(loads);
             // The margin keeps buckets of about the same size from changing places.
             if (bucket.group == GroupMap.ROOT

@@ -108,13 +108,15 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
 
     /** How many more of a group's nodes can fail; negative without a quorum. */
     public int tolerance(Group group, Predicate<String> reachable) {
-        return (int) group.members.stream().map(Replica::node).filter(id -> node(id).isPresent() && reachable.test(id)).count()
+        return (int) group.members.stream().map(Replica::node).filter(id -> node(id).isPresent() && reachable.test(id))
+                .count()
                 - group.members.size() / 2 - 1;
     }
 
     public GroupMap with(Group group) {
-        return new GroupMap(nodes, Stream.concat(groups.stream().filter(other -> other.id != group.id), Stream.of(group))
-                .sorted(Comparator.comparingInt(Group::id)).toList());
+        return new GroupMap(nodes,
+                Stream.concat(groups.stream().filter(other -> other.id != group.id), Stream.of(group))
+                        .sorted(Comparator.comparingInt(Group::id)).toList());
     }
 
     public GroupMap with(Node node) {

@@ -52,7 +52,8 @@ public final class GroupPlanner {
         this.survey = survey;
         this.conditions = conditions;
         this.lost = lost;
-        this.suspect = Stream.concat(lost.stream(), survey.absent().stream()).map(GroupMap::nodeOf).collect(Collectors.toSet());
+        this.suspect = Stream.concat(lost.stream(), survey.absent().stream()).map(GroupMap::nodeOf)
+                .collect(Collectors.toSet());
         this.eligible = map.nodes().stream()
                 .filter(node -> !node.storageOnly() && !conditions.leaving.contains(node.id())).toList();
     }
@@ -86,7 +87,8 @@ public final class GroupPlanner {
 
     private Group step(Group group, int size) {
         List<Replica> members = group.members();
-        if (group.changing() && group.wanted().stream().noneMatch(replica -> !members.contains(replica) && mustGo(replica))
+        if (group.changing()
+                && group.wanted().stream().noneMatch(replica -> !members.contains(replica) && mustGo(replica))
                 && members.stream().allMatch(member -> group.wanted().contains(member) || canSpare(members, member))) {
             return group;
         }
@@ -98,7 +100,8 @@ public final class GroupPlanner {
             return group.wanting(canSpare(members, worst) ? rest : members);
         }
         if (mustGo(worst) && members.size() >= GROUP_SIZE) {
-            return group.wanting(best(rest).filter(_ -> canSpare(members, worst)).map(node -> plus(rest, node)).orElse(members));
+            return group.wanting(
+                    best(rest).filter(_ -> canSpare(members, worst)).map(node -> plus(rest, node)).orElse(members));
         }
         return group.wanting(best(members).filter(_ -> members.size() < size || mustGo(worst))
                 .map(node -> plus(members, node)).orElse(members));
@@ -122,7 +125,8 @@ public final class GroupPlanner {
             List<Replica> rest = without(group.members(), member);
             return best(rest).filter(node -> !suspect.contains(node.id())).filter(node -> {
                 long closer = nearness(node.id(), rest) - nearness(member.node(), rest);
-                return closer < 0 || closer == 0 && group.id() != GroupMap.ROOT && load(member.node()) - load(node.id()) > 1;
+                return closer < 0
+                        || closer == 0 && group.id() != GroupMap.ROOT && load(member.node()) - load(node.id()) > 1;
             }).map(node -> group.wanting(plus(rest, node))).stream();
         }).findFirst();
     }
@@ -132,7 +136,8 @@ public final class GroupPlanner {
         return eligible.stream()
                 .filter(node -> survey.nodes().contains(node.id()) && !conditions.locked.contains(node.id())
                         && others.stream().noneMatch(other -> other.node().equals(node.id())))
-                .min(Comparator.comparing((Node node) -> suspect.contains(node.id())).thenComparingLong(node -> nearness(node.id(), others))
+                .min(Comparator.comparing((Node node) -> suspect.contains(node.id()))
+                        .thenComparingLong(node -> nearness(node.id(), others))
                         .thenComparingLong(node -> load(node.id())));
     }
 
@@ -173,8 +178,10 @@ public final class GroupPlanner {
                 }
             }
         }
-        return map.groups().stream().anyMatch(Group::changing) ? Optional.empty() : led.entrySet().stream()
-                .flatMap(leader -> relief(leader.getKey(), leader.getValue().size(), led).stream()).findFirst();
+        return map.groups().stream().anyMatch(Group::changing)
+                ? Optional.empty()
+                : led.entrySet().stream()
+                        .flatMap(leader -> relief(leader.getKey(), leader.getValue().size(), led).stream()).findFirst();
     }
 
     /** Finds the shortest chain of transfers from a busy node to one that leads two groups fewer, and returns its last link. */

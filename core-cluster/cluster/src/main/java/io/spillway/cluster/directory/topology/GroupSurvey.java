@@ -43,12 +43,14 @@ public record GroupSurvey(Set<String> nodes, Map<String, Status> replicas, Set<S
 
     /** The entries that a node lacks in all its groups; a replica that is still opening counts as one. */
     public long behind(GroupMap map, String node) {
-        return map.groups().stream().flatMap(group -> group.on(node).map(own -> runs(own) ? behind(group, own) : 1).stream())
+        return map.groups().stream()
+                .flatMap(group -> group.on(node).map(own -> runs(own) ? behind(group, own) : 1).stream())
                 .mapToLong(Long::longValue).sum();
     }
 
     /** The entries that a running replica lacks. */
     public long behind(Group group, Replica replica) {
-        return leader(group).flatMap(leader -> of(replica).map(own -> Math.max(0, leader.applied - own.applied))).orElse(0L);
+        return leader(group).flatMap(leader -> of(replica).map(own -> Math.max(0, leader.applied - own.applied)))
+                .orElse(0L);
     }
 }

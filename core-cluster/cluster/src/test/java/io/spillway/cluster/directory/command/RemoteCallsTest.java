@@ -20,7 +20,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A query that cannot travel would fail only on nodes that lack the bucket's file. */
 class RemoteCallsTest {
     /** Classes with a codec or a creator of their own. */
-    private static final Set<String> ENCODED = Set.of("String", "Long", "Integer", "Boolean", "Instant", "Duration", "Period", "UUID",
+    private static final Set<String> ENCODED = Set.of("String", "Long", "Integer", "Boolean", "Instant", "Duration",
+            "Period", "UUID",
             "OptionalLong", "OptionalInt", "byte[]", "BlockCrcs", "InlineBytes", "ObjectKey", "KeyRange", "Text");
 
     private final Set<Type> seen = new HashSet<>();
@@ -42,7 +43,8 @@ class RemoteCallsTest {
 
     @Test
     void versionsTravelAsKeys() {
-        Echo remote = RemoteCalls.client(Echo.class, request -> RemoteCalls.serve(Echo.class, reasons -> reasons, request));
+        Echo remote = RemoteCalls.client(Echo.class,
+                request -> RemoteCalls.serve(Echo.class, reasons -> reasons, request));
         var reasons = Map.of(new VersionId("ab".repeat(16)), "late", new VersionId("cd".repeat(16)), "lost");
         assertThat(remote.echo(reasons)).isEqualTo(reasons);
     }
@@ -60,7 +62,8 @@ class RemoteCallsTest {
             if (!raw.getPackageName().equals("java.util")) {
                 visit(raw, path);
             }
-        } else if (type instanceof Class<?> plain && !plain.isPrimitive() && !plain.isEnum() && !ENCODED.contains(plain.getSimpleName())) {
+        } else if (type instanceof Class<?> plain && !plain.isPrimitive() && !plain.isEnum()
+                && !ENCODED.contains(plain.getSimpleName())) {
             if (plain.isSealed()) {
                 Stream.of(plain.getPermittedSubclasses()).forEach(alternative -> visit(alternative, path));
             } else if (plain.isRecord() || RemoteCalls.Cursor.class.isAssignableFrom(plain)) {

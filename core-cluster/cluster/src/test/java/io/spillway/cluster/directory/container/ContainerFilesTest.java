@@ -71,7 +71,8 @@ class ContainerFilesTest {
                     keys.mapToObj(key -> new Operation(new OperationId(HexId.inOrderOfTime(0, random)), Instant.EPOCH,
                             writes.inline(FIRST, "key-" + key, 1 + random.nextInt(50)))).toList());
             put.accept(IntStream.range(0, 6000));
-            var writer = CompletableFuture.runAsync(() -> IntStream.range(0, 500).forEach(_ -> put.accept(random.ints(1, 0, 9000))));
+            var writer = CompletableFuture
+                    .runAsync(() -> IntStream.range(0, 500).forEach(_ -> put.accept(random.ints(1, 0, 9000))));
             do {
                 assertThat(file.scan(ContainerReads::miscount)).isEqualTo(Usage.NONE);
             } while (!writer.isDone());

@@ -142,7 +142,8 @@ class ContainerModelTest {
         Entry first = log.get(ENTRIES / 2);
         log.subList(0, ENTRIES / 2).forEach(applyTo(file));
         file.apply(first.position, Stream.concat(first.operations.stream(), Stream.of(new Operation(
-                new OperationId("f".repeat(32)), Instant.EPOCH, new ContainerCommand.StartJournal(REF)).at(FormatLevel.V24))).toList());
+                new OperationId("f".repeat(32)), Instant.EPOCH, new ContainerCommand.StartJournal(REF))
+                .at(FormatLevel.V24))).toList());
         file.copyTo(merged, Long.MAX_VALUE);
         for (int from = ENTRIES / 2; from < ENTRIES; from += ENTRIES / 4) {
             log.subList(from, Math.min(ENTRIES, from + ENTRIES / 4)).forEach(applyTo(file));
@@ -160,10 +161,13 @@ class ContainerModelTest {
     }
 
     private void assertUnusedJournalStops(ContainerFile file, LogPosition last, long mark) {
-        var _ = file.logged().write(database -> database.update("INSERT INTO journal VALUES (1000000,?,'',0,0,0)", mark));
+        var _ = file.logged()
+                .write(database -> database.update("INSERT INTO journal VALUES (1000000,?,'',0,0,0)", mark));
         for (int i = 1; i <= 2; i++) {
-            file.apply(new LogPosition(last.term(), last.index() + i), List.of(new Operation(new OperationId("e".repeat(31) + i),
-                    Instant.ofEpochMilli(mark).plusSeconds(i), new ContainerCommand.StartJournal(REF)).at(FormatLevel.V24)));
+            file.apply(new LogPosition(last.term(), last.index() + i),
+                    List.of(new Operation(new OperationId("e".repeat(31) + i),
+                            Instant.ofEpochMilli(mark).plusSeconds(i), new ContainerCommand.StartJournal(REF))
+                            .at(FormatLevel.V24)));
             assertThat(BackupIncrement.isTracked(file)).as("stopped, then started again").isEqualTo(i == 2);
         }
         assertThat(BackupIncrement.write(file, mark, folder.resolve("stale.db"), Long.MAX_VALUE)).isFalse();

@@ -102,12 +102,14 @@ class ManyGroupsTest {
             GroupSurvey survey = groups().survey();
             return map.groups().stream().allMatch(group -> !group.changing() && group.members().size() >= 3
                     && survey.leader(group).isPresent() && group.members().stream().allMatch(survey::runs))
-                    && new GroupPlanner(map, survey, GroupPlanner.Conditions.NONE, Set.of()).next(() -> true).equals(map);
+                    && new GroupPlanner(map, survey, GroupPlanner.Conditions.NONE, Set.of()).next(() -> true)
+                            .equals(map);
         });
     }
 
     private static ContainerRef bucket(Node node, String name) throws ObjectStoreException {
-        return ((Outcome.Created) node.engine().createContainer(AccountName.DEFAULT, new ContainerName(name), Optional.empty())
+        return ((Outcome.Created) node.engine()
+                .createContainer(AccountName.DEFAULT, new ContainerName(name), Optional.empty())
                 .applied()).container().ref();
     }
 
@@ -137,7 +139,8 @@ class ManyGroupsTest {
             String prefix = writers.size() + "/";
             thread = Thread.ofVirtual().start(() -> {
                 for (int i = 0; !stopped && DirectoryGroup.pause(); i++) {
-                    Outcome outcome = node.engine().propose(own.put(bucket, prefix + i, 10, new WriteCondition.IfAbsent()));
+                    Outcome outcome = node.engine()
+                            .propose(own.put(bucket, prefix + i, 10, new WriteCondition.IfAbsent()));
                     if (outcome instanceof Outcome.Written) {
                         acknowledged.add(prefix + i);
                     } else {
@@ -152,7 +155,8 @@ class ManyGroupsTest {
             await("more writes", () -> acknowledged.size() > before + 2);
             stopped = true;
             thread.join();
-            assertThat(failures).noneMatch(outcome -> outcome instanceof Outcome.Refused(Refusal why) && !(why instanceof Refusal.Busy));
+            assertThat(failures).noneMatch(
+                    outcome -> outcome instanceof Outcome.Refused(Refusal why) && !(why instanceof Refusal.Busy));
             for (String key : acknowledged) {
                 assertThat(reader.engine().current(bucket, new ObjectKey(key))).as(key).isPresent();
             }
@@ -216,7 +220,8 @@ class ManyGroupsTest {
         Node storage = grow("d");
         ContainerRef bucket = bucket(storage, "moving");
         Writer writer = new Writer(storage, bucket);
-        for (String step : List.of("COPYING", "EXPECT", "COPIED", "FREEZE", "STAGED", "ADOPT", "DECIDED", "RESUME", "EVICT", "SETTLED")) {
+        for (String step : List.of("COPYING", "EXPECT", "COPIED", "FREEZE", "STAGED", "ADOPT", "DECIDED", "RESUME",
+                "EVICT", "SETTLED")) {
             for (int victim = 0; victim < 3; victim++) {
                 int from = groups().groupOf(bucket);
                 int to = from % 4 + 1;
@@ -252,14 +257,17 @@ class ManyGroupsTest {
         var outlines = engine.candidates().outlines(bucket).getFirst();
         var retained = engine.remoteObjects().retained(bucket);
         var copies = engine.copies(bucket, "", -1, 5);
-        return List.of(outlines.next(), outlines.next(), retained.next(), retained.next(), retained.next(), retained.next(), copies,
-                engine.keyOf(bucket, copies.getFirst().owner()), engine.recount(bucket), engine.quota(bucket), engine.usage(bucket),
+        return List.of(outlines.next(), outlines.next(), retained.next(), retained.next(), retained.next(),
+                retained.next(), copies,
+                engine.keyOf(bucket, copies.getFirst().owner()), engine.recount(bucket), engine.quota(bucket),
+                engine.usage(bucket),
                 engine.expiry().aside(bucket), engine.remoteObjects().unreadable(bucket, Optional.empty()));
     }
 
     private Node leaderOf(int group) throws Exception {
         List<Node> found = new ArrayList<>();
-        await("a leader", () -> found.addAll(nodes.running().stream().filter(node -> node.engine().router().leads(group)).toList()));
+        await("a leader", () -> found
+                .addAll(nodes.running().stream().filter(node -> node.engine().router().leads(group)).toList()));
         return found.getFirst();
     }
 
@@ -323,15 +331,18 @@ class ManyGroupsTest {
         nodes.named("c").engine().awaitCurrent();
         nodes.named("a").close();
         nodes.named("b").close();
-        List<Integer> stopped = map.groups().stream().filter(group -> group.on("a").isPresent() && group.on("b").isPresent())
+        List<Integer> stopped = map.groups().stream()
+                .filter(group -> group.on("a").isPresent() && group.on("b").isPresent())
                 .map(Group::id).toList();
         assertThat(stopped).contains(GroupMap.ROOT).hasSizeBetween(2, 5);
         for (var bucket : buckets.entrySet()) {
             ContainerName name = new ContainerName(bucket.getKey());
             for (Node node : List.of(storage, nodes.named("c"))) {
                 if (stopped.contains(storage.engine().groups().groupOf(bucket.getValue()))) {
-                    assertThatThrownBy(() -> node.engine().findCurrent(name)).isInstanceOf(ObjectStoreException.Unavailable.class);
-                    assertThat(node.engine().transitions().containersWithOpenIntents(Optional.empty(), 10)).contains(bucket.getValue());
+                    assertThatThrownBy(() -> node.engine().findCurrent(name))
+                            .isInstanceOf(ObjectStoreException.Unavailable.class);
+                    assertThat(node.engine().transitions().containersWithOpenIntents(Optional.empty(), 10))
+                            .contains(bucket.getValue());
                 } else {
                     new Writer(node, bucket.getValue()).verify(node);
                     assertThat(node.engine().findCurrent(name)).isPresent();
@@ -367,7 +378,8 @@ class ManyGroupsTest {
         Node storage = grow("d");
         Node survivor = nodes.named("c");
         survivor.close();
-        int to = groups().map().groups().stream().filter(group -> group.on("c").isEmpty()).findFirst().orElseThrow().id();
+        int to = groups().map().groups().stream().filter(group -> group.on("c").isEmpty()).findFirst().orElseThrow()
+                .id();
         move(bucket, to);
         storage.engine().propose(writes.inline(bucket, "after-the-move", 10)).applied();
         nodes.named("a").close();

@@ -182,7 +182,8 @@ class MemberRecoveryTest {
         List<Peer> outdated = a.engine().members();
         nodes.join("b");
 
-        assertThatThrownBy(() -> nodes.leader().engine().group().log().change(outdated, outdated)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> nodes.leader().engine().group().log().change(outdated, outdated))
+                .isInstanceOf(IOException.class);
         assertThat(a.engine().members()).hasSize(2);
     }
 
@@ -252,7 +253,8 @@ class MemberRecoveryTest {
         assertThat(a.engine().propose(new ContainerCommand.AbandonFile(lost))).as("it still opens")
                 .isEqualTo(new Outcome.Refused(new Refusal.ConditionFailed()));
         assertThat(a.engine().propose(new ContainerCommand.AbandonFile(lost, true))).isEqualTo(new Outcome.Done());
-        assertThatThrownBy(() -> a.engine().propose(writes.inline(lost, "key", 10)).applied()).hasMessageContaining("salvage");
+        assertThatThrownBy(() -> a.engine().propose(writes.inline(lost, "key", 10)).applied())
+                .hasMessageContaining("salvage");
 
         put(a, buckets.getLast(), "key");
         for (Node node : all) {
@@ -284,18 +286,21 @@ class MemberRecoveryTest {
         long term = nodes.leader().engine().term();
         for (Node node : all) {
             node.engine().awaitCurrent();
-            var _ = node.engine().group().use(bucket, open -> open.logged().write(file -> file.update("UPDATE version SET crc=crc+1")));
+            var _ = node.engine().group().use(bucket,
+                    open -> open.logged().write(file -> file.update("UPDATE version SET crc=crc+1")));
         }
 
         DirectoryGroup group = a.engine().group();
-        assertThat(group.propose(group.newOperation(), Origin.APPLIANCE, writes.inline(bucket, "bad", 10), Duration.ofSeconds(2)))
+        assertThat(group.propose(group.newOperation(), Origin.APPLIANCE, writes.inline(bucket, "bad", 10),
+                Duration.ofSeconds(2)))
                 .isNotInstanceOf(Outcome.Applied.class);
         put(a, bucket, "good");
 
         for (Node node : all) {
             awaitLogReleased(node);
             assertThat(node.engine().term()).isEqualTo(term);
-            boolean found = node.engine().group().use(bucket, open -> open.read(reads -> reads.current(new ObjectKey("good")).isPresent()));
+            boolean found = node.engine().group().use(bucket,
+                    open -> open.read(reads -> reads.current(new ObjectKey("good")).isPresent()));
             assertThat(found).isTrue();
         }
     }

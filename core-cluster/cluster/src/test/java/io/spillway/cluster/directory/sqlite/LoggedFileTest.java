@@ -1,9 +1,9 @@
 package io.spillway.cluster.directory.sqlite;
 
-import java.util.LongSummaryStatistics;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Random;
 
 import org.junit.jupiter.api.BeforeEach;

@@ -30,7 +30,8 @@ class GroupPlannerTest {
     private int copies;
 
     private String add(String rack, boolean storageOnly) {
-        Node node = new Node(new UUID(0, racks.size()).toString(), "storage-node-" + racks.size() + ".example.com:9322", storageOnly);
+        Node node = new Node(new UUID(0, racks.size()).toString(), "storage-node-" + racks.size() + ".example.com:9322",
+                storageOnly);
         racks.put(node.id(), rack);
         map = map.with(node);
         if (map.groups().isEmpty()) {
@@ -48,12 +49,16 @@ class GroupPlannerTest {
                 assertThat(2 * up.size()).as("quorum of %s", group).isGreaterThan(group.wanted().size());
                 assertThat(group.wanted()).extracting(Replica::node).doesNotHaveDuplicates();
                 copies += (int) up.stream().filter(replica -> !group.members().contains(replica)).count();
-                Replica leader = leaders.merge(group.id(), up.getFirst(), (known, first) -> up.contains(known) ? known : first);
+                Replica leader = leaders.merge(group.id(), up.getFirst(),
+                        (known, first) -> up.contains(known) ? known : first);
                 up.forEach(replica -> running.put(replica.name(),
                         new GroupSurvey.Status(replica.name(), 1, 1, replica.equals(leader), true, group.wanted())));
-                group.wanted().stream().filter(replica -> !up.contains(replica)).forEach(replica -> lost.add(replica.name()));
+                group.wanted().stream().filter(replica -> !up.contains(replica))
+                        .forEach(replica -> lost.add(replica.name()));
             }
-            var survey = new GroupSurvey(racks.keySet().stream().filter(node -> !down.contains(node)).collect(Collectors.toSet()), running, Set.of());
+            var survey = new GroupSurvey(
+                    racks.keySet().stream().filter(node -> !down.contains(node)).collect(Collectors.toSet()), running,
+                    Set.of());
             var planner = new GroupPlanner(map, survey, new GroupPlanner.Conditions(leaving, Set.of(), racks), lost);
             GroupMap before = map;
             map = planner.next(() -> rootHoldsBuckets);
@@ -86,7 +91,8 @@ class GroupPlannerTest {
         leaders.remove(GroupMap.ROOT);
         assertThat(leaders.values()).extracting(Replica::node).doesNotHaveDuplicates();
         assertThat(GroupMap.parse(map.text())).isEqualTo(map);
-        assertThat(2L * map.text().length() * GroupMap.MAX_NODES / 50).isLessThan(ReplicatedLogSettings.SMALL.maxEntryBytes());
+        assertThat(2L * map.text().length() * GroupMap.MAX_NODES / 50)
+                .isLessThan(ReplicatedLogSettings.SMALL.maxEntryBytes());
     }
 
     @Test
@@ -118,10 +124,13 @@ class GroupPlannerTest {
     @Test
     void rebalancingEmptiesTheRootAndThenRests() {
         List<BucketLoad> buckets = IntStream.range(0, 9)
-                .mapToObj(i -> new BucketLoad(new ContainerRef(Integer.toString(i).repeat(64)), i % 2, 1000L + i)).toList();
+                .mapToObj(i -> new BucketLoad(new ContainerRef(Integer.toString(i).repeat(64)), i % 2, 1000L + i))
+                .toList();
         Map<ContainerRef, Integer> moves = BucketLoad.rebalance(buckets, List.of(1, 2, 3));
         List<BucketLoad> moved = buckets.stream()
-                .map(bucket -> new BucketLoad(bucket.bucket(), moves.getOrDefault(bucket.bucket(), bucket.group()), bucket.objects())).toList();
+                .map(bucket -> new BucketLoad(bucket.bucket(), moves.getOrDefault(bucket.bucket(), bucket.group()),
+                        bucket.objects()))
+                .toList();
         assertThat(moved).extracting(BucketLoad::group).containsExactlyInAnyOrder(1, 1, 1, 2, 2, 2, 3, 3, 3);
         assertThat(BucketLoad.rebalance(moved, List.of(1, 2, 3))).isEmpty();
     }
