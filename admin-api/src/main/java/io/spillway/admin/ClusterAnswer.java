@@ -21,7 +21,9 @@ public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repai
 
     /** What more failures would mean for a cluster whose nodes are not all in one group. */
     public Optional<String> outlook() {
-        return Optional.ofNullable(tolerance).map(more -> more > 0
+        return Optional.ofNullable(tolerance).map(more -> nodes.stream().noneMatch(NodeAnswer::leads)
+                ? "This node knows of no leader of the root group. If it was removed or decommissioned, shut it down; otherwise start the other nodes."
+                : more > 0
                 ? "Every metadata group survives the failure of one more node."
                 : more == 0
                         ? "If one more node fails, some buckets may stop until it is back."

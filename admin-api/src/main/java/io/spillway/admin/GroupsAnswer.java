@@ -17,7 +17,7 @@ public record GroupsAnswer(List<MetadataGroup> groups, List<BucketMove> moves, i
         moves = List.copyOf(moves);
     }
 
-    /** @param state healthy, forming, changing, degraded or unavailable */
+    /** @param state healthy, forming, changing, electing, degraded or unavailable */
     @Serdeable
     public record MetadataGroup(int group, String state, long buckets, long objects, List<GroupReplica> members) {}
 

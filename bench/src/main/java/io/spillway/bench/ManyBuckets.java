@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 
 import io.spillway.bench.Measurement.Figure;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.directory.container.BulkBuckets;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -17,17 +18,23 @@ import io.spillway.cluster.directory.sqlite.Database;
 record ManyBuckets(Bed bed, int buckets, Duration turn) implements Scenario {
     private static final int CLIENTS = 16;
     private static final int BUSY = 32;
+    private static final int CREATED = 500;
     private static final Duration LONGEST = Duration.ofHours(2);
     private static final Body BODY = new Body(1024);
 
     @Override
     public void round(Report report) throws IOException, InterruptedException {
         bed.withFolder("data", data -> {
-            try (Appliance appliance = bed.start(data, "account.buckets=" + (buckets + 1))) {
+            try (Appliance appliance = bed.start(data)) {
+                appliance.load("empty").createBucket();
+            }
+            BulkBuckets.copy(data, new ContainerName("empty"),
+                    IntStream.range(CREATED, buckets).mapToObj(i -> new ContainerName("bucket-" + i)).toList());
+            try (Appliance appliance = bed.start(data, "account.buckets=" + (buckets + 2))) {
                 S3Load s3 = appliance.load("bucket-");
                 OptionalLong server = OptionalLong.of(appliance.pid());
                 long objects = bed.warmUp(appliance);
-                report.add(new Load("create %,d buckets".formatted(buckets), CLIENTS, buckets, LONGEST, server)
+                report.add(new Load("create the last of %,d buckets".formatted(buckets), CLIENTS, Math.min(CREATED, buckets), LONGEST, server)
                         .run(() -> s3.puts(new Body(0), Long::toString)));
                 Measurement spread = new Load("PUT into each bucket in turn", CLIENTS, Long.MAX_VALUE, turn, server)
                         .run(() -> s3.puts(BODY, number -> number % buckets + "/" + number));

@@ -45,6 +45,10 @@ public final class ClusterCalls {
         return Call.get(GroupsAnswer.class, "/v1/cluster/groups");
     }
 
+    public static Call<String[]> groupBuckets(int group) {
+        return Call.get(String[].class, "/v1/cluster/groups/%s/buckets", Integer.toString(group));
+    }
+
     public static Call<GroupsAnswer> recoverGroup(int group) {
         return Call.post(GroupsAnswer.class, "/v1/cluster/groups/%s/recovery", Integer.toString(group));
     }

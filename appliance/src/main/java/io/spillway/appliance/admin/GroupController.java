@@ -83,7 +83,7 @@ class GroupController {
             return "forming";
         }
         if (survey.leader(group).isEmpty()) {
-            return "unavailable";
+            return survey.tolerance(group) < 0 ? "unavailable" : "electing";
         }
         return !group.members().stream().allMatch(survey::runs)
                 ? "degraded"
@@ -97,6 +97,15 @@ class GroupController {
         return survey.of(replica)
                 .map(status -> status.leads() ? "leader" : group.wanted().contains(replica) ? "follower" : "leaving")
                 .orElse("down");
+    }
+
+    /** The names of a group's buckets, in all namespaces. */
+    @Get("/groups/{group}/buckets")
+    @Needs(Role.VIEWER)
+    List<String> buckets(@PathVariable int group) {
+        Group _ = Parameter.read(_ -> groups().map().group(group), "");
+        return groups().loads().stream().filter(load -> load.group() == group)
+                .map(load -> answer(load.bucket(), Optional.empty()).bucket()).sorted().toList();
     }
 
     /** The group of a bucket, and its pending move. */

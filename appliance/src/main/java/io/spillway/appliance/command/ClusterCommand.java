@@ -4,6 +4,8 @@ import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.ClusterAnswer;
@@ -15,6 +17,7 @@ import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -91,12 +94,11 @@ final class ClusterCommand {
         if (cluster.nodes().isEmpty()) {
             return "this appliance has one node; \"spillway cluster invite\" lets another one join%n".formatted();
         }
-        TextTable table = new TextTable("NODE", "ADDRESS", "STATE", "BEHIND", "VOLUMES", "ROLE");
+        TextTable table = new TextTable("NODE", "ADDRESS", "STATE", "BEHIND", "VOLUMES");
         for (NodeAnswer node : cluster.nodes()) {
             table.add(node.node(), node.address(),
-                    !node.answers() ? "away" : node.leads() ? "leader" : "follower",
-                    String.valueOf(node.behind()), String.valueOf(node.volumes()),
-                    Objects.requireNonNullElse(node.role(), "root"));
+                    !node.answers() ? "away" : node.leads() ? "leader" : Objects.requireNonNullElse(node.role(), "root").replace("root", "follower"),
+                    String.valueOf(node.behind()), String.valueOf(node.volumes()));
         }
         long away = cluster.nodes().stream().filter(node -> !node.answers()).count();
         int more = (cluster.nodes().size() - 1) / 2 - (int) away;
@@ -180,9 +182,13 @@ final class ClusterCommand {
             "%nExamples:", "  spillway cluster groups", "  spillway cluster groups photos"})
     int groups(
             @Parameters(paramLabel = "BUCKET", arity = "0..1", description = "Show only this bucket's group.") @Nullable String bucket,
+            @Option(names = "--buckets-of", paramLabel = "GROUP", description = "List this group's buckets instead.") @Nullable Integer group,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            if (bucket == null) {
+            if (group != null) {
+                answer.print(out, client, ClusterCalls.groupBuckets(group),
+                        names -> Stream.of(names).map("%s%n"::formatted).collect(Collectors.joining()));
+            } else if (bucket == null) {
                 answer.print(out, client, ClusterCalls.groups(), GroupText::of);
             } else {
                 answer.print(out, client, ClusterCalls.bucketGroup(bucket), GroupText::of);
@@ -239,7 +245,7 @@ final class ClusterCommand {
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.requireWord(
-                    "The latest writes to this group's buckets may be lost. If no member is left, its buckets need"
+                    "Group " + group + " holds " + Plural.count(client.call(ClusterCalls.groupBuckets(group)).length, "bucket") + ", whose latest writes may be lost. If no member is left, its buckets need"
                             + " \"spillway salvage\". With a second site, this one refuses writes until \"spillway site remove\".",
                     "recover");
             answer.print(out, client, ClusterCalls.recoverGroup(group),

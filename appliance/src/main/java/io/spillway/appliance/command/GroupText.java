@@ -19,7 +19,8 @@ final class GroupText {
         TextTable table = new TextTable("GROUP", "STATE", "BUCKETS", "OBJECTS", "MEMBERS");
         for (MetadataGroup group : answer.groups()) {
             table.add(group.group() == 0 ? "0 (root)" : group.group(), group.state(), group.buckets(), group.objects(),
-                    group.members().stream().map(GroupText::of).collect(Collectors.joining(", ")));
+                    of(group.members().getFirst()));
+            group.members().stream().skip(1).forEach(member -> table.add("", "", "", "", of(member)));
         }
         return table + (answer.pendingMoves() == 0 ? "" : "%nPending moves: %d%n".formatted(answer.pendingMoves()))
                 + answer.moves().stream().map(GroupText::of).collect(Collectors.joining());

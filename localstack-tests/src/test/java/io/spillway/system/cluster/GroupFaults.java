@@ -125,6 +125,9 @@ final class GroupFaults {
         Poll.awaitThat("the last moves", TIMEOUT,
                 () -> pause(500)
                         && nodes.spillway(0, "cluster", "groups", "--json").matches("(?s).*\"pendingMoves\" ?: ?0.*"));
+        assertThat(IntStream.rangeClosed(0, NODES).boxed()
+                .flatMap(group -> nodes.spillway(0, "cluster", "groups", "--buckets-of", group.toString()).lines()))
+                .containsExactlyInAnyOrderElementsOf(BUCKETS);
         assertThat(homes).as("groups in which buckets were seen").hasSizeGreaterThan(2 * BUCKETS.size());
         for (String bucket : BUCKETS) {
             try (Bucket client = nodes.withoutRetries(random.nextInt(NODES), bucket)) {

@@ -267,12 +267,15 @@ public final class RemoteCollector {
             CompletableFuture<Optional<Instant>> begun = new CompletableFuture<>();
             Thread.ofPlatform().daemon().name("tiering-garbage-backup").start(() -> {
                 try {
-                    begun.complete(renew(container, target, former));
+                    Optional<Instant> renewed = renew(container, target, former);
+                    // First, or the next pass could take this backup for a new one.
+                    renewals.remove(renewal, begun);
+                    begun.complete(renewed);
                 } catch (ObjectStoreException | RuntimeException | Error e) {
                     // Whoever waits has to hear of it, however bad it is.
                     begun.completeExceptionally(e);
                 } finally {
-                    renewals.remove(renewal);
+                    renewals.remove(renewal, begun);
                 }
             });
             return begun;

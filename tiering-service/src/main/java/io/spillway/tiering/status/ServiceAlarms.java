@@ -47,7 +47,10 @@ public final class ServiceAlarms implements AutoCloseable {
                 .collect(Collectors.toSet());
         for (NodeReport node : status.nodes()) {
             String subject = "node " + node.node();
-            if (node.isSilent() && status.nodes().size() > GroupPlanner.GROUP_SIZE) {
+            if (node.isSilent() && silent.size() >= Math.max(GroupPlanner.GROUP_SIZE, status.nodes().size() - 1)) {
+                raiseIfChanged.accept(subject, "does not answer, and neither does any other node."
+                        + " If this node was removed or decommissioned, shut it down; otherwise check the network");
+            } else if (node.isSilent() && status.nodes().size() > GroupPlanner.GROUP_SIZE) {
                 // Quorums are per group, and a group that loses one has its own alarm.
                 raiseIfChanged.accept(subject, "does not answer; spillway cluster status shows how many more may fail."
                         + " Start it, or if it is lost: spillway cluster replace " + node.node());

@@ -1,5 +1,6 @@
 package io.spillway.tiering.status;
 
+import org.slf4j.event.Level;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -180,7 +181,7 @@ public final class TierStatistics {
         }
         CompletableFuture<Void> begun = new CompletableFuture<>();
         running = begun;
-        Thread.ofVirtual().name("tier-census").start(() -> {
+        Thread.ofPlatform().daemon().name("tier-census").start(() -> {
             try {
                 Count count = count();
                 synchronized (this) {
@@ -203,6 +204,7 @@ public final class TierStatistics {
         Map<String, InTarget> targets = new TreeMap<>();
         Map<ContainerName, Map<String, Long>> buckets = new HashMap<>();
         Map<Share, InTarget> shares = new HashMap<>();
+        int skipped = 0;
         List<ContainerEntry> page = candidates.containers(Optional.empty(), CONTAINERS);
         while (!page.isEmpty()) {
             for (ContainerEntry container : page) {
@@ -211,7 +213,9 @@ public final class TierStatistics {
                 try {
                     count(container.ref(), held, byPolicy, begin);
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-                    LOG.warn("bucket {} is not counted in full: {}", container.name(), e.getMessage());
+                    // A group that is down fails for thousands of buckets.
+                    LOG.atLevel(skipped++ == 0 ? Level.WARN : Level.DEBUG)
+                            .log("bucket {} is not counted in full, and others may not be: {}", container.name(), e.getMessage());
                 }
                 byPolicy.forEach((policy, moved) -> moved.forEach((target, in) -> {
                     held.merge(target, in, InTarget::plus);

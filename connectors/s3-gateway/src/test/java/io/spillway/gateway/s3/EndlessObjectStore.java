@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
@@ -39,6 +40,7 @@ final class EndlessObjectStore {
                 new Class<?>[]{ObjectStore.class}, (_, method, arguments) -> switch (method.getName()) {
                     case "put" -> put((ObjectSource) arguments[2]);
                     case "get" -> new Zeros(stat());
+                    case "namespaces" -> Namespaces.NONE;
                     case String other -> throw new AssertionError("nobody asked for " + other);
                 });
     }

@@ -76,7 +76,7 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
     private void decode(ByteBuffer[] cells, BitSet present, int wanted, int width) {
         try (Arena arena = Arena.ofConfined()) {
             ByteBuffer[] direct = Stream.of(cells)
-                    .map(cell -> arena.allocate(width).asByteBuffer().put(0, cell.array(), 0, width))
+                    .map(cell -> arena.allocate(width).asByteBuffer().put(0, cell.array(), cell.arrayOffset(), width))
                     .toArray(ByteBuffer[]::new);
             ReedSolomon.of(needed(), cells.length - needed()).reconstruct(direct, present, wanted, width);
             direct[wanted].get(0, cells[wanted].array(), 0, width);

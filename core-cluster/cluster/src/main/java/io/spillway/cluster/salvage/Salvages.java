@@ -129,7 +129,7 @@ public final class Salvages implements AutoCloseable {
         if (abandoned instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             throw new RefusedException("bucket " + lost.name()
                     + " is not lost: a node has its metadata, or does not answer and may"
-                    + " have it. Start all nodes, or remove those that are gone for good. If its database is damaged everywhere but"
+                    + " have it. If \"spillway cluster status\" shows a node as away, start it, or remove it if it is gone for good. If its database is damaged everywhere but"
                     + " still opens, --force gives it up permanently");
         }
         Outcome.Applied _ = abandoned.applied();

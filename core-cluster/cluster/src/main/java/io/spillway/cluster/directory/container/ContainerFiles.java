@@ -46,6 +46,8 @@ public final class ContainerFiles implements AutoCloseable {
     private static final int SPREAD = 2;
     /** The flusher keeps this share of the bound free, so that opening seldom waits for closing. */
     private static final int FREE_SHARE = 8;
+    /** One request or walk uses a file many times, which alone would saturate the frequency counters. */
+    private static final int USES_OF_A_VISIT = 64;
 
     private final Path folder;
     private final int most;
@@ -194,7 +196,7 @@ public final class ContainerFiles implements AutoCloseable {
                 return used;
             });
             entry.lastUse = uses.incrementAndGet();
-            if (open.size() > most / 2) {
+            if (entry.uses.incrementAndGet() > USES_OF_A_VISIT && open.size() > most / 2) {
                 Boolean _ = busy.get(ref, _ -> true);
             }
             return entry;
@@ -387,6 +389,7 @@ public final class ContainerFiles implements AutoCloseable {
 
     private static final class Open {
         final ContainerFile file;
+        final AtomicLong uses = new AtomicLong();
         volatile long lastUse;
 
         Open(ContainerFile file) {

@@ -130,7 +130,7 @@ public final class BucketMoves {
             } catch (IOException e) {
                 if (failures.put(request.bucket,
                         new Failure(String.valueOf(e.getMessage()), System.nanoTime())) == null) {
-                    LOG.warn("Bucket {} has not moved to group {}; retrying: {}", request.bucket, request.to,
+                    LOG.warn("Bucket {} has not moved to group {}; retrying: {}", name(request.bucket), request.to,
                             e.getMessage());
                 }
 
@@ -149,6 +149,10 @@ public final class BucketMoves {
                 LOG.debug("The move of bucket {} cannot be settled yet", bucket, e);
             }
         }
+    }
+
+    private String name(ContainerRef bucket) {
+        return root.namespace().byRef(bucket).map(entry -> entry.name().value()).orElse(bucket.value());
     }
 
     private boolean isSettled(ContainerRef bucket) {
@@ -219,7 +223,7 @@ public final class BucketMoves {
         step(request.to, new Handoff(bucket, home.move(), Step.RESUME));
         lastPause = Duration.ofNanos(System.nanoTime() - frozen);
 
-        LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", bucket, home.group(), request.to,
+        LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", name(bucket), home.group(), request.to,
                 lastPause.toMillis());
     }
 

@@ -247,7 +247,7 @@ final class HostedGroups implements AutoCloseable {
             leases.put(id, sources);
         }
         open(id).introduce(addresses(group));
-        LOG.info("This node holds a replica of metadata group {}", id);
+        LOG.info("This node holds a replica of metadata group {}, as member {}", id, label.name());
     }
 
     /** Makes this node the only member of a new group, or of one that has lost its quorum. */

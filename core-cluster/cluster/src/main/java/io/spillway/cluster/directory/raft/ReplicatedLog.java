@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -213,11 +214,16 @@ public final class ReplicatedLog implements AutoCloseable {
             return;
         }
         running.machine().keepBehind(purgeable(running));
-        RaftClientReply reply = running.server()
+        try {
+            RaftClientReply reply = running.server()
                 .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
                         calls.incrementAndGet(), PURGE_LIMIT.toMillis(), 1));
         if (!reply.isSuccess()) {
             throw new IOException("the Raft log could not be purged", reply.getException());
+        }
+        } catch (TimeoutIOException e) {
+            // Ratis lets the timer of an earlier request fail the current one. The next flush purges as well.
+            LOG.debug("the Raft log was not purged this time", e);
         }
     }
 

@@ -51,8 +51,9 @@ class ContainerFilesTest {
             for (int i = 0; i < 100; i++) {
                 files.use(FIRST, ContainerFile::work);
             }
-            for (int i = 8; i < 30; i++) {
-                files.use(create(files, i), ContainerFile::work);
+            for (int i = 8; i < 60; i++) {
+                ContainerRef visited = create(files, i);
+                IntStream.range(0, 20).forEach(_ -> files.use(visited, ContainerFile::work));
             }
 
             assertThat(files.<ContainerFile>use(FIRST, file -> file)).isSameAs(busy);

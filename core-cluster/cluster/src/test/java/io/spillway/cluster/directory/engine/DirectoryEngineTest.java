@@ -287,7 +287,9 @@ class DirectoryEngineTest {
         directory.close();
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("directory.db"));
                 Statement statement = connection.createStatement()) {
-            assertThat(statement.executeUpdate("UPDATE meta1 SET account='other'")).isEqualTo(1);
+            statement.executeUpdate("UPDATE meta1 SET account='other'");
+            // The driver's own count includes the rows that triggers change.
+            assertThat(statement.executeQuery("SELECT changes()").getInt(1)).isEqualTo(1);
         }
         open();
         assertThatThrownBy(() -> directory.findContainer(BUCKET))
