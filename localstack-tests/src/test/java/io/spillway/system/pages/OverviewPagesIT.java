@@ -30,6 +30,7 @@ class OverviewPagesIT {
     Path folder;
 
     @Test
+    @Tag("faults")
     void chartsShowRealTrafficAndSurviveARestart() throws Exception {
         var launch = ApplianceProcess.Launch.on(folder.resolve("data")).with("tier.release-grace=0s",
                 "tier.interval=500ms",

@@ -119,6 +119,7 @@ final class RetentionTierIT {
 
     @Nested
     @ExtendWith(WithLocalStack.class)
+    @Tag("faults")
     final class OnS3 extends Scenario {
         private final String bucket = "locked-" + UUID.randomUUID();
         @AutoClose

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import org.junit.jupiter.api.Tag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -128,6 +129,7 @@ class FullDirectoryDiskTest {
 
     /** Deletes need more than half of the reserve until a flush, which here comes only when they ask for it. */
     @Test
+    @Tag("faults")
     void aFloodOfBucketsStopsNobody() throws Exception {
         directory.close();
         directory = directory(Duration.ofMinutes(10));
