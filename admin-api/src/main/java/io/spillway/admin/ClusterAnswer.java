@@ -24,10 +24,10 @@ public record ClusterAnswer(List<NodeAnswer> nodes, @Nullable RepairAnswer repai
         return Optional.ofNullable(tolerance).map(more -> nodes.stream().noneMatch(NodeAnswer::leads)
                 ? "This node knows of no leader of the root group. If it was removed or decommissioned, shut it down; otherwise start the other nodes."
                 : more > 0
-                ? "Every metadata group survives the failure of one more node."
-                : more == 0
-                        ? "If one more node fails, some buckets may stop until it is back."
-                        : "A metadata group has no quorum, so its buckets are unavailable. Start its nodes.");
+                        ? "Every metadata group survives the failure of one more node."
+                        : more == 0
+                                ? "If one more node fails, some buckets may stop until it is back."
+                                : "A metadata group has no quorum, so its buckets are unavailable. Start its nodes.");
     }
 
     /**

@@ -34,7 +34,8 @@ record ManyBuckets(Bed bed, int buckets, Duration turn) implements Scenario {
                 S3Load s3 = appliance.load("bucket-");
                 OptionalLong server = OptionalLong.of(appliance.pid());
                 long objects = bed.warmUp(appliance);
-                report.add(new Load("create the last of %,d buckets".formatted(buckets), CLIENTS, Math.min(CREATED, buckets), LONGEST, server)
+                report.add(new Load("create the last of %,d buckets".formatted(buckets), CLIENTS,
+                        Math.min(CREATED, buckets), LONGEST, server)
                         .run(() -> s3.puts(new Body(0), Long::toString)));
                 Measurement spread = new Load("PUT into each bucket in turn", CLIENTS, Long.MAX_VALUE, turn, server)
                         .run(() -> s3.puts(BODY, number -> number % buckets + "/" + number));

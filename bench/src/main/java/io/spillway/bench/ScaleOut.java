@@ -132,14 +132,16 @@ record ScaleOut(Bed bed, long puts) implements Scenario {
     /** Segments with data are counted for the whole network namespace, so they include the client's, and writes for the whole disk. */
     private static List<Double> counters(Nodes nodes) throws IOException {
         double cpu = 0;
-        
+
         for (Nodes.Node node : nodes.all()) {
             cpu += ProcessUsage.of(node.appliance().pid()).cpuSeconds();
-            
+
         }
         // A process's own count of written bytes takes a whole large folio for each append to a log.
         long device = (Long) Files.getAttribute(nodes.first().appliance().data(), "unix:dev");
-        String sectors = Files.readString(Path.of("/sys/dev/block/%d:%d/stat".formatted(device >> 8 & 0xfff, device & 0xff | device >> 12 & 0xfff00)))
+        String sectors = Files
+                .readString(Path.of("/sys/dev/block/%d:%d/stat".formatted(device >> 8 & 0xfff,
+                        device & 0xff | device >> 12 & 0xfff00)))
                 .strip().split("\\s+")[6];
         List<String> tcp = Files.readAllLines(Path.of("/proc/net/netstat"));
         String segments = tcp.get(1).split(" ")[List.of(tcp.getFirst().split(" ")).indexOf("TCPOrigDataSent")];

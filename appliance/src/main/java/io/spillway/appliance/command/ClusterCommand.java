@@ -97,7 +97,11 @@ final class ClusterCommand {
         TextTable table = new TextTable("NODE", "ADDRESS", "STATE", "BEHIND", "VOLUMES");
         for (NodeAnswer node : cluster.nodes()) {
             table.add(node.node(), node.address(),
-                    !node.answers() ? "away" : node.leads() ? "leader" : Objects.requireNonNullElse(node.role(), "root").replace("root", "follower"),
+                    !node.answers()
+                            ? "away"
+                            : node.leads()
+                                    ? "leader"
+                                    : Objects.requireNonNullElse(node.role(), "root").replace("root", "follower"),
                     String.valueOf(node.behind()), String.valueOf(node.volumes()));
         }
         long away = cluster.nodes().stream().filter(node -> !node.answers()).count();
@@ -245,7 +249,9 @@ final class ClusterCommand {
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.requireWord(
-                    "Group " + group + " holds " + Plural.count(client.call(ClusterCalls.groupBuckets(group)).length, "bucket") + ", whose latest writes may be lost. If no member is left, its buckets need"
+                    "Group " + group + " holds "
+                            + Plural.count(client.call(ClusterCalls.groupBuckets(group)).length, "bucket")
+                            + ", whose latest writes may be lost. If no member is left, its buckets need"
                             + " \"spillway salvage\". With a second site, this one refuses writes until \"spillway site remove\".",
                     "recover");
             answer.print(out, client, ClusterCalls.recoverGroup(group),

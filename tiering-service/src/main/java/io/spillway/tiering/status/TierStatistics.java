@@ -1,6 +1,5 @@
 package io.spillway.tiering.status;
 
-import org.slf4j.event.Level;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -46,6 +45,7 @@ import io.spillway.tiering.keys.AccountKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Counts the objects in each target and the backlog of moves, from the journal. Counting runs throttled in the
@@ -215,7 +215,8 @@ public final class TierStatistics {
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     // A group that is down fails for thousands of buckets.
                     LOG.atLevel(skipped++ == 0 ? Level.WARN : Level.DEBUG)
-                            .log("bucket {} is not counted in full, and others may not be: {}", container.name(), e.getMessage());
+                            .log("bucket {} is not counted in full, and others may not be: {}", container.name(),
+                                    e.getMessage());
                 }
                 byPolicy.forEach((policy, moved) -> moved.forEach((target, in) -> {
                     held.merge(target, in, InTarget::plus);

@@ -41,9 +41,12 @@ public final class BulkBuckets {
                     Header header = Header.load(file);
                     file.update("DELETE FROM container");
                     file.update("DELETE FROM epoch");
-                    Header.insert(file, new ContainerCommand.CreateFile(ref, header.account, name, new ClusterId(new UUID(0, 0)), false, false),
+                    Header.insert(file,
+                            new ContainerCommand.CreateFile(ref, header.account, name, new ClusterId(new UUID(0, 0)),
+                                    false, false),
                             header.applied, header.time);
-                    root.add(new ContainerEntry(ref, header.account, name, 1, Instant.ofEpochMilli(header.time), Optional.empty(),
+                    root.add(new ContainerEntry(ref, header.account, name, 1, Instant.ofEpochMilli(header.time),
+                            Optional.empty(),
                             ContainerEntry.State.ACTIVE));
                 }
                 index.add(ref, Optional.empty());

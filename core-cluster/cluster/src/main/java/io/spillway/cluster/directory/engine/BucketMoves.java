@@ -223,7 +223,8 @@ public final class BucketMoves {
         step(request.to, new Handoff(bucket, home.move(), Step.RESUME));
         lastPause = Duration.ofNanos(System.nanoTime() - frozen);
 
-        LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", name(bucket), home.group(), request.to,
+        LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", name(bucket), home.group(),
+                request.to,
                 lastPause.toMillis());
     }
 

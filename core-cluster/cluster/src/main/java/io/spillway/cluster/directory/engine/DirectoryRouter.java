@@ -294,7 +294,8 @@ final class DirectoryRouter {
                 throw new ObjectStoreException.Unavailable("bucket " + bucket + " is no longer there",
                         RemoteGroup.DOWN_AFTER);
             }
-            if (CopySources.isRefusal(failure, RefusedCall.FAILED) || CopySources.isRefusal(failure, RefusedCall.FORBIDDEN) || root.remote(group).isDown()
+            if (CopySources.isRefusal(failure, RefusedCall.FAILED)
+                    || CopySources.isRefusal(failure, RefusedCall.FORBIDDEN) || root.remote(group).isDown()
                     || System.nanoTime() - deadline > 0 || !DirectoryGroup.pause()) {
                 throw new ObjectStoreException.Unavailable(String.valueOf(failure.getMessage()), RemoteGroup.DOWN_AFTER,
                         failure);

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +27,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -216,11 +216,11 @@ public final class ReplicatedLog implements AutoCloseable {
         running.machine().keepBehind(purgeable(running));
         try {
             RaftClientReply reply = running.server()
-                .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
-                        calls.incrementAndGet(), PURGE_LIMIT.toMillis(), 1));
-        if (!reply.isSuccess()) {
-            throw new IOException("the Raft log could not be purged", reply.getException());
-        }
+                    .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
+                            calls.incrementAndGet(), PURGE_LIMIT.toMillis(), 1));
+            if (!reply.isSuccess()) {
+                throw new IOException("the Raft log could not be purged", reply.getException());
+            }
         } catch (TimeoutIOException e) {
             // Ratis lets the timer of an earlier request fail the current one. The next flush purges as well.
             LOG.debug("the Raft log was not purged this time", e);
