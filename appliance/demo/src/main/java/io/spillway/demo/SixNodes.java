@@ -32,7 +32,8 @@ final class SixNodes extends ClusterTour {
 
     @Override
     void give(SourceFiles files) throws Exception {
-        List<SourceFile> batch = files.batch(OBJECTS, BYTES);
+        // The largest of the small files, so that objects have chunks to lose.
+        List<SourceFile> batch = files.batch(files.files().size(), BYTES).reversed().stream().limit(OBJECTS).toList();
         narration.step("Start three nodes, and put files into six buckets", () -> {
             S3Door s3 = start(List.of()).s3();
             join("invite");

@@ -166,6 +166,7 @@ class DemoIT {
         try (Demo demo = Demo.start(folder, "--exit", "--nodes", "6")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
             assertThat(demo.output()).containsPattern("0 \\(root\\) +0 ")
+                    .containsPattern("[1-9][\\d,]* chunks were rebuilt")
                     .containsPattern("[\\d,]+ objects on five nodes, 0 missing, 0 changed");
         }
     }
