@@ -367,16 +367,17 @@ public final class ContainerFiles implements AutoCloseable {
         return open.size();
     }
 
-    /** Removes the file of a dropped container, for good. */
-    public void remove(ContainerRef ref) throws IOException {
+    /** Removes the file of a dropped container, for good. Returns false while a reader uses it. */
+    public boolean remove(ContainerRef ref) throws IOException {
         if (open.containsKey(ref) && !closeUnlessUsed(ref)) {
-            return;
+            return false;
         }
         Database.deleteWithCompanions(pathOf(ref));
         if (Files.deleteIfExists(remainsOf(ref))) {
             damaged.remove(ref);
             met.remove(ref);
         }
+        return true;
     }
 
     @Override

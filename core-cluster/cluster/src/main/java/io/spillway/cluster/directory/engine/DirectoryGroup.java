@@ -478,10 +478,7 @@ final class DirectoryGroup implements AutoCloseable {
                     running.files.close();
                 }
                 LOG.info("the metadata copy is complete; this node resumes");
-                if (isCurrent()) {
-                    // Otherwise the lease expires; the others keep their log while this member advances.
-                    sources.release();
-                }
+                Thread.startVirtualThread(() -> releaseOnceCurrent(sources));
                 return;
             } catch (IOException | RuntimeException e) {
                 LOG.warn("the metadata cannot be copied now; retrying: {}", e.getMessage());
@@ -489,6 +486,19 @@ final class DirectoryGroup implements AutoCloseable {
                     return;
                 }
             }
+        }
+    }
+
+    /** Catching up can take long. A later copy takes the lease over, since it has the same holder. */
+    private void releaseOnceCurrent(CopySources sources) {
+        long copied = opening;
+        boolean current = false;
+        while (!closed.get() && !copying.get() && opening == copied) {
+            if (current) {
+                sources.release();
+                return;
+            }
+            current = isCurrent();
         }
     }
 

@@ -2,7 +2,6 @@ package io.spillway.cluster.directory.engine;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
@@ -176,13 +175,13 @@ final class Flusher implements AutoCloseable {
 
     /** A drop that is durable is not replayed, so nothing will look for the file again. */
     private void removeDropped(long durable) throws IOException {
-        List<ContainerRef> dropped;
+        boolean progressed;
         do {
-            dropped = files.index().droppedUpTo(durable, REMOVED_AT_ONCE);
-            for (ContainerRef ref : dropped) {
-                applier.removeDropped(ref, durable);
+            progressed = false;
+            for (ContainerRef ref : files.index().droppedUpTo(durable, REMOVED_AT_ONCE)) {
+                progressed |= applier.removeDropped(ref, durable);
             }
-        } while (!dropped.isEmpty() && !room.forBytes());
+        } while (progressed && !room.forBytes());
     }
 
     @Override

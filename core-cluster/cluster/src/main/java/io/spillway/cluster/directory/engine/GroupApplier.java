@@ -94,14 +94,15 @@ final class GroupApplier implements BatchApplier {
         return feed;
     }
 
-    /** Removes the file of a dropped container, unless the bucket has moved back here since. */
-    void removeDropped(ContainerRef ref, long durable) throws IOException {
+    /** Removes the file of a dropped container, unless the bucket has moved back here since. Returns false while the file is in use. */
+    boolean removeDropped(ContainerRef ref, long durable) throws IOException {
         applying.lock();
         try {
-            if (!files.containers().exists(ref) || isDropped(ref, durable)) {
-                files.containers().remove(ref);
+            if ((!files.containers().exists(ref) || isDropped(ref, durable)) && !files.containers().remove(ref)) {
+                return false;
             }
             files.index().removed(ref);
+            return true;
         } finally {
             applying.unlock();
         }
@@ -288,7 +289,8 @@ final class GroupApplier implements BatchApplier {
         Command command = operation.command();
         return command instanceof ContainerCommand.CommitObject || command instanceof ContainerCommand.CommitPart
                 || command instanceof ContainerCommand.BeginWrite
-                || command instanceof ContainerCommand.StageMetachunks;
+                || command instanceof ContainerCommand.StageMetachunks
+                || command instanceof ContainerCommand.NoteCount;
     }
 
     private static boolean lacksCopy(ContainerCommand command) {

@@ -184,9 +184,13 @@ final class HostedGroups implements AutoCloseable {
                         ? worker
                         : Thread.ofPlatform().name("directory-group-" + id).daemon().start(() -> work(id, self)));
             } else if (!group.changing()) {
-                Optional.ofNullable(leases.remove(group.id())).ifPresent(CopySources::release);
+                release(group.id());
             }
         }
+    }
+
+    private void release(int group) {
+        Optional.ofNullable(leases.remove(group)).ifPresent(CopySources::release);
     }
 
     private void work(int id, String self) {
@@ -222,8 +226,10 @@ final class HostedGroups implements AutoCloseable {
             return;
         }
         stop(id);
+        if (!resumes) {
+            release(id);
+        }
         if (own.isEmpty()) {
-            leases.remove(id);
             folders.discard(id);
             LOG.info("This node has left metadata group {}", id);
             return;
@@ -243,8 +249,11 @@ final class HostedGroups implements AutoCloseable {
                 folders.label(id, label);
             }
             CopySources sources = new CopySources(others, addresses(group), () -> !closed);
-            new DirectoryCopy(sources, folders.of(id)).run();
-            leases.put(id, sources);
+            try {
+                new DirectoryCopy(sources, folders.of(id)).run();
+            } finally {
+                leases.put(id, sources);
+            }
         }
         open(id).introduce(addresses(group));
         LOG.info("This node holds a replica of metadata group {}, as member {}", id, label.name());

@@ -136,6 +136,22 @@ class ContainerCreationTest {
         assertThat(directory.findContainer(ref)).as("drained").isEmpty();
     }
 
+    @Test
+    void aDroppedFileThatIsBeingReadIsRemovedByALaterFlush() throws Exception {
+        ContainerRef ref = create(BUCKET);
+        DirectoryGroup group = directory.router().only().orElseThrow();
+        var file = group.use(ref, open -> open.logged());
+        file.use();
+        directory.deleteContainer(ref).applied();
+        directory.driveOn();
+        group.flush();
+        assertThat(file.path()).exists();
+
+        file.release();
+        group.flush();
+        assertThat(file.path()).doesNotExist();
+    }
+
     /** Its garbage note went with it; had its count stayed, the file would wait for that note for ever. */
     @Test
     void aCommitThatIsRefusedAfterItsFirstStepsLeavesNoCountBehind() throws Exception {
