@@ -5,7 +5,7 @@
 @param Visit visit
 @param Nodes nodes
 @template.layout(visit = visit, title = "Cluster", command = "spillway services", content = @`
-<div class="title"><h1>Cluster</h1><button class="main" data-dialog="add">Add node</button></div>
+<div class="title"><h1>Cluster</h1><div class="deeds"><a href="/nodes/salvage">Salvage a lost bucket</a><button class="main" data-dialog="add">Add node</button></div></div>
 <div class="answer" id="answer" aria-live="polite"></div>
 <div id="now" hx-get="/nodes?refresh" hx-trigger="news, every 5s" hx-select="#now" hx-swap="outerHTML" hx-disinherit="*">
 <p class="${nodes.online() < nodes.services().nodes().size() ? "notice bad" : "muted"}">${Words.count(nodes.online(), "node")} online. ${nodes.outlook()}</p>

@@ -8,6 +8,7 @@ import java.util.Map;
 
 import gg.jte.generated.precompiled.JteproblemGenerated;
 import gg.jte.generated.precompiled.JtesitesGenerated;
+import gg.jte.generated.precompiled.cluster.JtesalvageGenerated;
 import gg.jte.generated.precompiled.objects.JtebucketGenerated;
 import gg.jte.generated.precompiled.objects.JteexpiredGenerated;
 import gg.jte.generated.precompiled.objects.JtegoneGenerated;
@@ -22,6 +23,7 @@ import io.spillway.admin.FolderAnswer;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.ListingAnswer;
 import io.spillway.admin.PlacementAnswer;
+import io.spillway.admin.SalvageAnswer;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.StatisticsAnswer;
@@ -108,7 +110,11 @@ class HostileNamesTest {
         String promotion = page(out -> JtepromotionGenerated.render(out, null, VISIT, new SitePages.Promotion(site,
                 now)));
 
-        for (String page : List.of(listing, object, gone, webhooks, expired, problem, check, sites, promotion)) {
+        String salvage = page(out -> JtesalvageGenerated.render(out, null, VISIT, new SalvageAnswer[]{
+                new SalvageAnswer(name, name, "failed", name, now, Map.of(), List.of(name), List.of(name), name)}));
+
+        for (String page : List.of(listing, object, gone, webhooks, expired, problem, check, sites, promotion,
+                salvage)) {
             assertThat(page).doesNotContain("<script>alert", "<img src=x", "<svg/onload", "href=\"javascript:");
         }
         for (String page : List.of(listing, object, gone)) {
