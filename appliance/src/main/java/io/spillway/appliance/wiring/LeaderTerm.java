@@ -1,6 +1,7 @@
 package io.spillway.appliance.wiring;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,7 +54,8 @@ final class LeaderTerm implements Leadership {
                 epoch = new Epoch(directory.drawTerm(), node);
                 term = now;
             } catch (IOException e) {
-                throw new IllegalStateException("the tier waits for the directory: " + e.getMessage(), e);
+                throw new UncheckedIOException("tiering is waiting for a quorum of the root group: " + e.getMessage(),
+                        e);
             }
         }
         return epoch;

@@ -1,5 +1,6 @@
 package io.spillway.tier.engine;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -397,7 +398,7 @@ public final class TieringEngine implements AutoCloseable {
                     begin();
                     work.run();
                 }
-            } catch (ObjectStoreException e) {
+            } catch (ObjectStoreException | UncheckedIOException e) {
                 LOG.warn("Task {} ended early: {}", Thread.currentThread().getName(), e.getMessage());
             } catch (RuntimeException e) {
                 LOG.error("Task {} failed with an internal error", Thread.currentThread().getName(), e);
