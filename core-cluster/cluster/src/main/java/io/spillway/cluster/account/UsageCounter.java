@@ -11,21 +11,31 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
  * these figures are copied, and nothing is added up a second time, so nothing can drift.
  */
 public final class UsageCounter implements AutoCloseable {
-    /** So few that their files stay open between the count and its note, and that writes wait only briefly. */
-    private static final int CONTAINERS_AT_ONCE = 32;
+    /** More than clients change during one count, so that counting keeps up and finds their files still open. */
+    private static final int CONTAINERS_AT_ONCE = 128;
+    /** Every node applies every group's counts. With many groups, those that no quota needs are taken in one of so many rounds. */
+    private static final int LAZY_ROUNDS = 10;
 
     private final DirectoryEngine directory;
     private final PeriodicTask task;
     private volatile boolean closed;
+    private long rounds;
 
     /** Rests so long between two rounds: a change costs less when many are counted together. */
     public UsageCounter(DirectoryEngine directory, Duration every) {
         this.directory = directory.led();
-        this.task = PeriodicTask.of("account-usage", every, () -> {
-            if (directory.leadsAny()) {
-                int _ = catchUp();
-            }
-        });
+        this.task = PeriodicTask.of("account-usage", every, this::round);
+    }
+
+    private void round() throws ObjectStoreException {
+        if (!directory.leadsAny()) {
+            return;
+        }
+        if (rounds++ % LAZY_ROUNDS == 0 || !directory.groups().isSpread()) {
+            int _ = catchUp();
+        } else {
+            directory.countUsageForQuotas(CONTAINERS_AT_ONCE);
+        }
     }
 
     public void start() {

@@ -222,7 +222,12 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     public VolumeStatus status() {
         try {
             // Where a disk was unmounted, the folder is still there.
-            long total = Files.getFileStore(root.resolve(VolumeIdentityFile.NAME)).getTotalSpace();
+            Path identity = root.resolve(VolumeIdentityFile.NAME);
+            long total = identity.toFile().getTotalSpace();
+            if (total == 0) {
+                // A FileStore parses the mount table, but names the failure.
+                total = Files.getFileStore(identity).getTotalSpace();
+            }
             return new VolumeStatus(id, gate.state(), total, Math.max(0, disk.freeBytes(root) - settings.reserve()));
         } catch (NoSuchFileException _) {
             return new VolumeStatus(id, new VolumeStatus.State.Fenced("it is no longer mounted at " + root), 0, 0);

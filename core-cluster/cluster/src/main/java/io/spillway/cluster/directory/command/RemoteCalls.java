@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,6 +20,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
@@ -39,6 +42,11 @@ public final class RemoteCalls {
             return Stream.of(methods).collect(Collectors.toMap(RemoteCalls::signature, method -> method));
         }
     };
+
+    /** Bounded, like the next two, by the methods of the query interfaces. */
+    private static final Map<Method, String> SIGNATURES = new ConcurrentHashMap<>();
+    private static final Map<Type, ObjectWriter> WRITERS = new ConcurrentHashMap<>();
+    private static final Map<Type, ObjectReader> READERS = new ConcurrentHashMap<>();
 
     private RemoteCalls() {}
 
@@ -63,7 +71,8 @@ public final class RemoteCalls {
     }
 
     private static Object call(Transport transport, Method method, Object[] arguments) throws IOException {
-        List<byte[]> request = new ArrayList<>(List.of(encode(signature(method), String.class)));
+        List<byte[]> request = new ArrayList<>(
+                List.of(encode(SIGNATURES.computeIfAbsent(method, RemoteCalls::signature), String.class)));
         for (int i = 0; i < arguments.length; i++) {
             request.add(encode(arguments[i], method.getGenericParameterTypes()[i]));
         }
@@ -115,11 +124,12 @@ public final class RemoteCalls {
     }
 
     private static byte[] encode(Object value, Type type) throws IOException {
-        return MAPPER.writerFor(MAPPER.constructType(type)).writeValueAsBytes(value);
+        return WRITERS.computeIfAbsent(type, _ -> MAPPER.writerFor(MAPPER.constructType(type)))
+                .writeValueAsBytes(value);
     }
 
     private static Object decode(byte[] bytes, Type type) throws IOException {
-        return MAPPER.readValue(bytes, MAPPER.constructType(type));
+        return READERS.computeIfAbsent(type, _ -> MAPPER.readerFor(MAPPER.constructType(type))).readValue(bytes);
     }
 
     /** Sealed types that the log does not store have no registered names, and go by their class's simple name. */

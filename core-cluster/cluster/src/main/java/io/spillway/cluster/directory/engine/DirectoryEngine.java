@@ -440,6 +440,11 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
         return usage.countNext(limit);
     }
 
+    /** Counts only the changed buckets that a quota depends on, {@code limit} at a time. */
+    public void countUsageForQuotas(int limit) throws ObjectStoreException {
+        usage.countForQuotas(limit, this::limits);
+    }
+
     /** Drops the slowest followers of change logs until no more changes are kept than this. */
     public void boundChangeLogs(long most) throws ObjectStoreException {
         new DirectoryChangeLog(router).bound(most);

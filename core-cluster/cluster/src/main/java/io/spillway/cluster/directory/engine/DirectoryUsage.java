@@ -1,11 +1,14 @@
 package io.spillway.cluster.directory.engine;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.account.Limit;
@@ -15,6 +18,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Outcome;
@@ -50,6 +54,25 @@ final class DirectoryUsage {
         List<ContainerRef> page = router.index().uncounted(cursor, limit);
         cursor = page.size() < limit ? Optional.empty() : Optional.of(page.getLast());
         return count(page);
+    }
+
+    /** Makes one pass over the changed buckets whose counts a quota needs: those with open uploads, and those of limited accounts. */
+    synchronized void countForQuotas(int limit, Function<AccountName, Map<Limit, Long>> limits)
+            throws ObjectStoreException {
+        Map<AccountName, Boolean> limited = new HashMap<>();
+        Predicate<AccountName> isLimited = account -> limited.computeIfAbsent(account, _ -> {
+            Map<Limit, Long> most = limits.apply(account);
+            return most.containsKey(Limit.BYTES) || most.containsKey(Limit.OBJECTS)
+                    || router.namespace().openUploads(account).count() > 0;
+        });
+        List<ContainerRef> page = router.index().uncounted(Optional.empty(), limit);
+        List<ContainerRef> uploading = page.isEmpty() ? page : router.index().withOpenUploads(Optional.empty(), limit);
+        while (!page.isEmpty()) {
+            int _ = count(page.stream().filter(bucket -> uploading.size() == limit || uploading.contains(bucket)
+                    || router.namespace().byRef(bucket).map(ContainerEntry::account).filter(isLimited).isPresent())
+                    .toList());
+            page = page.size() < limit ? List.of() : router.index().uncounted(Optional.of(page.getLast()), limit);
+        }
     }
 
     private boolean countsUploads() {

@@ -85,7 +85,8 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
     }
 
     public static String nodeOf(String memberName) {
-        return memberName.split("[.]", 2)[0];
+        int dot = memberName.indexOf('.');
+        return dot < 0 ? memberName : memberName.substring(0, dot);
     }
 
     public boolean exists() {

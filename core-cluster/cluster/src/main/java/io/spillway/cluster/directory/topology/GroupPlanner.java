@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,9 @@ public final class GroupPlanner {
     /** Nodes that have lost a replica, perhaps with their disk. */
     private final Set<String> suspect;
     private final List<Node> eligible;
+    private final Map<String, String[]> locations = new HashMap<>();
+    /** Wanted replicas outside the root, by node. */
+    private final Map<String, Integer> loads = new HashMap<>();
     private GroupMap map;
 
     /**
@@ -56,6 +60,21 @@ public final class GroupPlanner {
                 .collect(Collectors.toSet());
         this.eligible = map.nodes().stream()
                 .filter(node -> !node.storageOnly() && !conditions.leaving.contains(node.id())).toList();
+        map.groups().forEach(group -> count(group, 1));
+    }
+
+    private void count(Group group, int sign) {
+        if (group.id() != GroupMap.ROOT) {
+            group.wanted().forEach(replica -> loads.merge(replica.node(), sign, Integer::sum));
+        }
+    }
+
+    private void plan(Group group) {
+        if (group.id() < map.groups().size()) {
+            count(map.group(group.id()), -1);
+        }
+        count(group, 1);
+        map = map.with(group);
     }
 
     /** A root with buckets does not grow to five, since each of their writes would cost more. */
@@ -65,7 +84,7 @@ public final class GroupPlanner {
             if (!members.isEmpty()) {
                 boolean large = group.id() == GroupMap.ROOT && eligible.size() >= LARGE_ROOT
                         && (members.size() >= LARGE_ROOT || !rootHoldsBuckets.getAsBoolean());
-                map = map.with(step(new Group(group.id(), group.generation(), members, group.wanted()),
+                plan(step(new Group(group.id(), group.generation(), members, group.wanted()),
                         large ? LARGE_ROOT : Math.clamp(eligible.size(), 1, GROUP_SIZE)));
             } else if (group.members().isEmpty() && group.generation() == 0 && mustGo(group.wanted().getFirst())) {
                 found(group.id());
@@ -76,13 +95,13 @@ public final class GroupPlanner {
         }
         if (map.groups().stream().noneMatch(Group::changing)) {
             map.groups().stream().flatMap(group -> improvement(group).stream()).findFirst()
-                    .ifPresent(group -> map = map.with(group));
+                    .ifPresent(this::plan);
         }
         return map;
     }
 
     private void found(int id) {
-        best(List.of()).ifPresent(node -> map = map.with(new Group(id, 0, List.of(), List.of(Replica.on(node)))));
+        best(List.of()).ifPresent(node -> plan(new Group(id, 0, List.of(), List.of(Replica.on(node)))));
     }
 
     private Group step(Group group, int size) {
@@ -149,12 +168,11 @@ public final class GroupPlanner {
     }
 
     private String[] location(String node) {
-        return conditions.locations.getOrDefault(node, "").split("[.]", -1);
+        return locations.computeIfAbsent(node, _ -> conditions.locations.getOrDefault(node, "").split("[.]", -1));
     }
 
     private long load(String node) {
-        return map.groups().stream().skip(1).flatMap(group -> group.wanted().stream())
-                .filter(replica -> replica.name().startsWith(node) && replica.node().equals(node)).count();
+        return loads.getOrDefault(node, 0);
     }
 
     private static List<Replica> without(List<Replica> members, Replica member) {

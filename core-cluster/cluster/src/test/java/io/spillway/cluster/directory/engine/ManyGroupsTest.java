@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -31,6 +32,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.view.DirectoryRows;
+import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.engine.NodesTogether.Node;
@@ -202,10 +204,24 @@ class ManyGroupsTest {
         awaitEqualReplicas(1);
         assertThat(queries(storage.engine(), old)).isEqualTo(queries(leaderOf(1).engine(), old));
 
+        storage.engine().propose(writes.inline(fresh.getLast(), "counted", 10)).applied();
+        DirectoryEngine counter = storage.engine();
+        counter.countUsageForQuotas(2);
+        assertThat(counter.holdings(AccountName.DEFAULT)).as("without a quota").containsEntry(Limit.OBJECTS, 0L);
+        counter.propose(new NamespaceCommand.LimitAccount(AccountName.DEFAULT, Limit.BYTES, Optional.of(1L))).applied();
+        await("the count for a quota", () -> {
+            counter.countUsageForQuotas(2);
+            return counter.holdings(AccountName.DEFAULT).get(Limit.OBJECTS) == 1 + atMember.acknowledged.size()
+                    + atStorage.acknowledged.size();
+        });
+
         nodes.named("c").engine().deleteContainer(fresh.getFirst()).applied();
         ContainerRef again = bucket(nodes.named("c"), "new-0");
         assertThat(storage.engine().findCurrent(new ContainerName("new-0")).orElseThrow().ref()).isEqualTo(again);
-        nodes.leader().engine().driveOn();
+        await("the deleted bucket to drain", () -> {
+            nodes.leader().engine().driveOn();
+            return storage.engine().findContainer(fresh.getFirst()).isEmpty();
+        });
         await("the deleted bucket's files to go", () -> files(fresh.getFirst()).isEmpty());
 
         await("one leader on each node", () -> nodes.running().stream()
