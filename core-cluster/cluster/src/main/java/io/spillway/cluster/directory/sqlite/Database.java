@@ -36,7 +36,7 @@ import org.sqlite.core.DB;
  */
 public final class Database implements AutoCloseable {
     /** Pages beyond this stay with the operating system, so that hundreds of open files fit a small heap. */
-    private static final int CACHE_KIB = 256;
+    static final int CACHE_KIB = 256;
     /** A writer of the same file holds its lock for one transaction; readers of WAL do not wait at all. */
     private static final int BUSY_MILLIS = 10_000;
     /** The flusher checkpoints long before 32 MiB. No checkpoint passes an open reader: see {@link LoggedFile#step}. */
@@ -49,7 +49,7 @@ public final class Database implements AutoCloseable {
      * What a write-ahead log that has begun anew keeps of its length: about what a busy file writes between two flushes,
      * since it costs more to make the log long again than to write over it. It goes when the file is closed.
      */
-    private static final int WAL_KEPT_BYTES = 16 << 20;
+    static final int WAL_KEPT_BYTES = 16 << 20;
 
     private final Path file;
     private final Connection connection;
@@ -170,6 +170,18 @@ public final class Database implements AutoCloseable {
     /** SQLite's user_version, as of the open transaction. */
     public int version() {
         return one("SELECT user_version FROM pragma_user_version", row -> row.integer(1)).orElse(0);
+    }
+
+    /** Gives the WAL's space back, unless a reader is in the way or the disk is full. */
+    void truncateWal() {
+        execute("PRAGMA busy_timeout=0");
+        try {
+            execute("PRAGMA main.wal_checkpoint(TRUNCATE)");
+        } catch (VolumeExhaustedException _) {
+            // The WAL is as good as the file, and goes when the file closes.
+        } finally {
+            execute("PRAGMA busy_timeout=" + BUSY_MILLIS);
+        }
     }
 
     /** Aborts statements, as a full disk would, once the condition is false. */

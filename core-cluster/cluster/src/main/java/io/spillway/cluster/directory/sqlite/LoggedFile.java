@@ -33,6 +33,7 @@ public final class LoggedFile implements AutoCloseable {
     private final Path path;
     private final FileFormat format;
     private final Database writer;
+    private final WriterTuning tuning = new WriterTuning();
     private final ReentrantLock writing = new ReentrantLock();
     private final Deque<Database> idleReaders = new ArrayDeque<>();
     private final Semaphore readers = new Semaphore(READERS);
@@ -159,7 +160,12 @@ public final class LoggedFile implements AutoCloseable {
         } finally {
             positions.unlock();
         }
-        if (write(database -> !stepping.isLocked() && checkpoint(database, "NOOP") >= CHECKPOINT_PAGES)) {
+        boolean due = write(database -> {
+            boolean busy = checkpoint(database, "NOOP") >= CHECKPOINT_PAGES;
+            tuning.adjust(database, busy);
+            return busy && !stepping.isLocked();
+        });
+        if (due) {
             checkpoint();
         }
     }
@@ -196,7 +202,7 @@ public final class LoggedFile implements AutoCloseable {
 
     /** Whether the flusher has something to do: entries that are not on the disk yet, or pages to give back. */
     public boolean wantsFlush() {
-        return shrinking || firstUnflushed().isPresent();
+        return shrinking || tuning.isRaised() || firstUnflushed().isPresent();
     }
 
     private void syncLog() {
@@ -307,6 +313,7 @@ public final class LoggedFile implements AutoCloseable {
             idleReaders.forEach(Database::close);
             idleReaders.clear();
         }
+        tuning.close();
         writer.close();
     }
 }

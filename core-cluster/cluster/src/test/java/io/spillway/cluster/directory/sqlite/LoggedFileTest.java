@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Random;
+import java.util.function.Supplier;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,6 +140,30 @@ class LoggedFileTest {
 
             assertThatThrownBy(() -> file.copyTo(folder.resolve("copy"), () -> false))
                     .isInstanceOf(VolumeExhaustedException.class);
+        }
+    }
+
+    @Test
+    void aLargeFileHasALargeCacheOnlyWhileItIsBusy() {
+        try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
+            Supplier<Integer> cacheKib = () -> file.write(
+                    database -> -database.allOnce("PRAGMA cache_size", row -> row.integer(1), List.of()).getFirst());
+            file.write(database -> database.update("INSERT INTO kept VALUES (NULL, zeroblob(8 << 20))"));
+            file.flush();
+            assertThat(cacheKib.get()).as("busy, but small").isEqualTo(Database.CACHE_KIB);
+
+            for (int i = 0; i < 30; i++) {
+                file.write(database -> database.update("INSERT INTO kept VALUES (NULL, zeroblob(8 << 20))"));
+                file.flush();
+            }
+            assertThat(cacheKib.get()).isGreaterThan(Database.CACHE_KIB);
+
+            for (int i = 0; i < 100 && file.wantsFlush(); i++) {
+                file.flush();
+            }
+            assertThat(file.wantsFlush()).isFalse();
+            assertThat(cacheKib.get()).isEqualTo(Database.CACHE_KIB);
+            assertThat(Database.walOf(path)).isEmptyFile();
         }
     }
 }

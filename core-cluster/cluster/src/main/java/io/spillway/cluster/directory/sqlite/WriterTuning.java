@@ -1,0 +1,55 @@
+package io.spillway.cluster.directory.sqlite;
+
+import java.util.concurrent.Semaphore;
+
+/**
+ * Gives the writers of a few large, busy files a page cache for their B-trees' interior pages. They also get a longer WAL, so that the flusher
+ * checkpoints beside them before SQLite does so within a commit.
+ */
+final class WriterTuning {
+    /** 256 MiB. */
+    private static final long LARGE_PAGES = 65_536;
+    private static final int CACHE_KIB = 16 << 10;
+    /** 128 MiB: what random writes produce between two flushes. */
+    private static final int WAL_PAGES = 32_768;
+    /** Bounds the memory of the whole process. */
+    private static final Semaphore SLOTS = new Semaphore(4);
+    /** Flushes that a file keeps its slot without being busy. */
+    private static final int GRACE = 15;
+
+    private volatile int flushesLeft;
+
+    boolean isRaised() {
+        return flushesLeft > 0;
+    }
+
+    /** Called at each flush. */
+    synchronized void adjust(Database writer, boolean busy) {
+        int left = flushesLeft;
+        if (left > 0) {
+            flushesLeft = busy ? GRACE : left - 1;
+            if (!isRaised()) {
+                SLOTS.release();
+                set(writer, Database.CACHE_KIB, Database.AUTOCHECKPOINT_PAGES, Database.WAL_KEPT_BYTES);
+                writer.truncateWal();
+            }
+        } else if (busy && writer.one("PRAGMA page_count", row -> row.number(1)).orElse(0L) >= LARGE_PAGES
+                && SLOTS.tryAcquire()) {
+            flushesLeft = GRACE;
+            set(writer, CACHE_KIB, WAL_PAGES, WAL_PAGES * 4096);
+        }
+    }
+
+    private static void set(Database writer, int cacheKib, int walPages, int walKeptBytes) {
+        writer.execute("PRAGMA main.cache_size=-" + cacheKib);
+        writer.execute("PRAGMA wal_autocheckpoint=" + walPages);
+        writer.execute("PRAGMA main.journal_size_limit=" + walKeptBytes);
+    }
+
+    synchronized void close() {
+        if (isRaised()) {
+            flushesLeft = 0;
+            SLOTS.release();
+        }
+    }
+}
