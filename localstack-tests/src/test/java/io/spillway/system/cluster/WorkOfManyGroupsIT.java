@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -36,6 +37,7 @@ import software.amazon.awssdk.services.s3.model.Event;
 import software.amazon.awssdk.services.s3.model.QueueConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 /** Background work on five nodes, of which the last holds no metadata. Each step builds on the one before. */
@@ -72,6 +74,9 @@ class WorkOfManyGroupsIT {
             prepare("http://127.0.0.1:" + webhook.getAddress().getPort());
             workIsSpread();
             theStatusShowsAnotherLeadersAlarm();
+            anAuditKnowsThePacksOfAllGroups();
+            aBudgetCountsTheMovesOfAllLeaders();
+            aQuotaCountsTheBucketsOfAllGroups();
             aMovedBucketIsRecalled();
             aRunOutlivesALeader();
             aGroupWithoutAQuorumStopsOnlyItsBuckets();
@@ -138,10 +143,43 @@ class WorkOfManyGroupsIT {
         Poll.awaitThat("its end", TIMEOUT, () -> !ask("status").findValuesAsText("subject").contains("webhook hook"));
     }
 
+    private void anAuditKnowsThePacksOfAllGroups() {
+        JsonNode audit = ask("target", "audit", "cold");
+        assertThat(audit.get("bytes").asLong()).as(audit.toString()).isGreaterThan(200_000L * written.size());
+        assertThat(audit.get("troubles")).isEmpty();
+        assertThat(audit.at("/unowned/example").isTextual()).as(audit.toString()).isFalse();
+    }
+
+    /** No leader has used the budget up alone. */
+    private void aBudgetCountsTheMovesOfAllLeaders() throws Exception {
+        int moved = written.size();
+        ask("target", "pace", "cold", "--budget", "3MB/month");
+        write("over-budget");
+        // Nodes share their usage every two seconds.
+        Thread.sleep(Duration.ofSeconds(6));
+        ask("policy", "run", "archive", "--at", later());
+        Poll.awaitThat("the budget to hold every leader", TIMEOUT, () -> IntStream.rangeClosed(1, GROUPS)
+                .allMatch(group -> ask("explain", "raw-" + group + "/over-budget0").toString().contains("budget of")));
+        assertThat(ask("status").findValue("movedToday").asInt()).isEqualTo(moved);
+        ask("target", "pace", "cold", "--budget", "none");
+        runPolicy();
+    }
+
+    private void aQuotaCountsTheBucketsOfAllGroups() throws Exception {
+        ask("account", "quota", "default", "--objects", written.size());
+        try (Bucket bucket = nodes.bucket(STORAGE, "raw-3")) {
+            Supplier<Throwable> put = () -> catchThrowable(() -> bucket.put("first0", bytes("raw-3/first0")));
+            Poll.awaitThat("the quota", TIMEOUT,
+                    () -> String.valueOf(put.get()).contains("may have " + written.size()));
+            ask("account", "quota", "default", "--objects", "none");
+            Poll.awaitThat("its end", TIMEOUT, () -> put.get() == null);
+        }
+    }
+
     private void aMovedBucketIsRecalled() throws Exception {
         ask("cluster", "move", "raw-1", "--to", 2, "--wait");
         ask("recall", "raw-1", "--prefix=", "--yes", "--wait");
-        assertThat(ask("status").get("recalledToday").asInt()).isEqualTo(OBJECTS);
+        assertThat(ask("status").get("recalledToday").asInt()).isEqualTo(2 * OBJECTS);
         ask("cluster", "move", "raw-1", "--to", 1, "--wait");
     }
 

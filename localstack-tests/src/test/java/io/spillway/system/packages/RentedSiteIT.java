@@ -23,6 +23,7 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.function.CommandLine;
 import io.spillway.system.localstack.LocalStack;
 import io.spillway.system.localstack.WithLocalStack;
 import io.spillway.system.packages.ThrowawayMachine.Said;
@@ -108,6 +109,38 @@ class RentedSiteIT {
             assertThat(ec2.describeSecurityGroups().securityGroups())
                     .noneMatch(group -> group.groupName().startsWith("spillway-cloud-"));
             assertThat(here.keys()).containsExactly("after", "before", "later");
+        }
+    }
+
+    @Test
+    void aNamespaceFailsOverToItsOwnInstance(LocalStack localStack) throws Exception {
+        Path data = folder.resolve("first");
+        try (CloudInstance instance = new CloudInstance(folder.resolve("instance"), localStack.endpoint());
+                ApplianceProcess first = ApplianceProcess.start(Launch.on(data));
+                Bucket other = new Bucket(first.s3(), ApplianceCredentials.of(data), "raw-1");
+                Ec2Client ec2 = ec2(localStack)) {
+            CommandLine cli = CommandLine.of(data);
+            other.create();
+            cli.done("namespace create lab --region eu-lab-1");
+            cli.done("key create --account research --namespace lab");
+            Site site = new Site(install(), data, instance.cloud());
+
+            CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.run("launch", "--namespace",
+                    "lab", "--type", "t3.large", "--volume", "50GB", "--from", "198.51.100.7/32", "--yes"));
+            Path file = Files.writeString(folder.resolve("user-data"), userData(ec2, launch));
+            assertThat(instance.run(file.toString())).contains("spillway-launch: ready\n");
+            assertThat(launch.get().output()).contains("is the secondary");
+            cli.done("site verify --namespace lab");
+            assertThat(instance.run("spillway namespace list")).contains("eu-lab-1");
+            assertThat(instance.run("spillway key list --namespace lab")).contains("research");
+
+            assertThat(instance.run("spillway site promote --yes --namespace lab")).contains("is now the primary");
+            other.put("still-primary", BODY);
+            assertThat(site.run("terminate", "--yes", "--namespace", "lab").output()).contains("is the primary");
+            assertThat(running(ec2)).hasSize(1);
+            cli.done("site promote --yes --namespace lab");
+            assertThat(site.run("terminate", "--yes", "--namespace", "lab").code()).isZero();
+            assertThat(running(ec2)).isEmpty();
         }
     }
 

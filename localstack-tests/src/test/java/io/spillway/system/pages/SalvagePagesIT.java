@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 /** An operator salvages and discards a lost bucket in the browser. The node is killed during the salvage. */
 @Tag("faults")
@@ -57,8 +58,8 @@ class SalvagePagesIT {
                     Bucket salvaged = new Bucket(node.s3(), ApplianceCredentials.of(data), "photos-salvaged")) {
                 salvage(console, node);
                 console.page().navigate("about:blank");
+                Poll.awaitThat("the new bucket", Duration.ofMinutes(1), () -> catchThrowable(salvaged::keys) == null);
                 Poll.awaitThat("the first object", Duration.ofMinutes(1), () -> !salvaged.keys().isEmpty());
-                System.out.println("KILLED AT " + salvaged.keys().size());
                 node.kill();
             }
             try (var node = ApplianceProcess.start(Launch.on(data));
