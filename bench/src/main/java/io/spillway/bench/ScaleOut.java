@@ -27,9 +27,9 @@ import io.spillway.bench.Measurement.Figure;
 record ScaleOut(Bed bed, long puts) implements Scenario {
     /** Divisible by every number of groups. */
     private static final int BUCKETS = 18;
-    private static final Duration IDLE = Duration.ofSeconds(8);
+    private static final Duration IDLE = Duration.ofSeconds(20);
     /** Until usage is counted and the files are flushed. */
-    private static final Duration SETTLE = Duration.ofSeconds(4);
+    private static final Duration SETTLE = Duration.ofSeconds(14);
     private static final List<String> SIZES = List.of("4KiB", "64KiB");
     private static final List<String> UNITS = List.of("CPU ms", "TCP segments", "KiB to disk");
 
