@@ -6,6 +6,7 @@ import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -16,6 +17,7 @@ import io.spillway.cluster.link.NodeClient;
 import io.spillway.cluster.link.RefusedCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * The members from which this node copies files. All of them keep their log under a lease, which is renewed while the
  * copy advances, so that it survives a change of leader. Used by one thread.
@@ -74,19 +76,23 @@ final class CopySources {
     /** Takes or renews the lease, and learns of new members. */
     void lease() {
         leasedAt = OptionalLong.of(System.nanoTime());
-        tellAll(DirectoryService.HOLD);
+        List<NodeAddress> _ = tell(List.copyOf(members), DirectoryService.HOLD);
     }
 
     String holder() {
         return others.self().name();
     }
 
+    /** A member that misses both attempts keeps its log and dropped files until the lease expires. */
     void release() {
-        tellAll(DirectoryService.RELEASE);
+        List<NodeAddress> missed = tell(List.copyOf(members), DirectoryService.RELEASE);
+        List<NodeAddress> _ = tell(missed, DirectoryService.RELEASE);
     }
 
-    private void tellAll(String path) {
-        for (NodeAddress member : List.copyOf(members)) {
+    /** Returns the members that did not answer. */
+    private List<NodeAddress> tell(List<NodeAddress> recipients, String path) {
+        List<NodeAddress> missed = new ArrayList<>();
+        for (NodeAddress member : recipients) {
             try {
                 new String(
                         others.client(member).call("GET", others.path(path + "?name=" + holder()), new byte[0],
@@ -96,8 +102,10 @@ final class CopySources {
                         .forEach(members::add);
             } catch (IOException e) {
                 LOG.debug("{} does not answer {}", member, path, e);
+                missed.add(member);
             }
         }
+        return missed;
     }
 
     NodeClient.Answer askLeader(String path) throws IOException {

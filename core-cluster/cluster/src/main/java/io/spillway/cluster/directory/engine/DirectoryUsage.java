@@ -2,9 +2,11 @@ package io.spillway.cluster.directory.engine;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
@@ -35,6 +37,7 @@ final class DirectoryUsage {
     /** Buckets take turns, so that busy ones starve no others. */
     private Optional<ContainerRef> cursor = Optional.empty();
     private boolean uploadsCounted;
+    private List<ContainerRef> uploading = List.of();
 
     DirectoryUsage(DirectoryRouter router) {
         this.router = router;
@@ -53,7 +56,8 @@ final class DirectoryUsage {
         }
         List<ContainerRef> page = router.index().uncounted(cursor, limit);
         cursor = page.size() < limit ? Optional.empty() : Optional.of(page.getLast());
-        return count(page);
+        int counted = count(page);
+        return cursor.isPresent() ? limit : counted;
     }
 
     /** Makes one pass over the changed buckets whose counts a quota needs: those with open uploads, and those of limited accounts. */
@@ -62,13 +66,15 @@ final class DirectoryUsage {
         Map<AccountName, Boolean> limited = new HashMap<>();
         Predicate<AccountName> isLimited = account -> limited.computeIfAbsent(account, _ -> {
             Map<Limit, Long> most = limits.apply(account);
-            return most.containsKey(Limit.BYTES) || most.containsKey(Limit.OBJECTS)
-                    || router.namespace().openUploads(account).count() > 0;
+            return most.containsKey(Limit.BYTES) || most.containsKey(Limit.OBJECTS);
         });
         List<ContainerRef> page = router.index().uncounted(Optional.empty(), limit);
-        List<ContainerRef> uploading = page.isEmpty() ? page : router.index().withOpenUploads(Optional.empty(), limit);
+        // The end of a bucket's last upload must be counted too.
+        Set<ContainerRef> urgent = new HashSet<>(uploading);
+        uploading = router.index().withOpenUploads(Optional.empty(), limit);
+        urgent.addAll(uploading);
         while (!page.isEmpty()) {
-            int _ = count(page.stream().filter(bucket -> uploading.size() == limit || uploading.contains(bucket)
+            int _ = count(page.stream().filter(bucket -> urgent.size() >= limit || urgent.contains(bucket)
                     || router.namespace().byRef(bucket).map(ContainerEntry::account).filter(isLimited).isPresent())
                     .toList());
             page = page.size() < limit ? List.of() : router.index().uncounted(Optional.of(page.getLast()), limit);

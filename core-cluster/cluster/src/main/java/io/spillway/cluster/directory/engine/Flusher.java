@@ -92,9 +92,10 @@ final class Flusher implements AutoCloseable {
      * @return a position that all files have reached
      */
     LogPosition hold(String holder, Duration lease) {
+        // Before the lock: a caller that times out during a long flush may release the lease meanwhile.
+        leases.put(holder, System.nanoTime() + lease.toNanos());
         oneAtATime.lock();
         try {
-            leases.put(holder, System.nanoTime() + lease.toNanos());
             LogPosition applied = applier.applied();
             return applied.compareTo(log.durable()) > 0 ? applied : log.durable();
         } finally {

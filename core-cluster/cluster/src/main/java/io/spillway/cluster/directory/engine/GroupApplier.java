@@ -94,11 +94,12 @@ final class GroupApplier implements BatchApplier {
         return feed;
     }
 
-    /** Removes the file of a dropped container, unless the bucket has moved back here since. Returns false while the file is in use. */
+    /** Removes the file of a dropped container, unless the bucket has moved back here since. Returns false if a later flush must try again. */
     boolean removeDropped(ContainerRef ref, long durable) throws IOException {
         applying.lock();
         try {
-            if ((!files.containers().exists(ref) || isDropped(ref, durable)) && !files.containers().remove(ref)) {
+            if (files.index().isAhead(ref, durable)
+                    || (!files.containers().exists(ref) || isDropped(ref)) && !files.containers().remove(ref)) {
                 return false;
             }
             files.index().removed(ref);
@@ -108,9 +109,9 @@ final class GroupApplier implements BatchApplier {
         }
     }
 
-    private boolean isDropped(ContainerRef ref, long durable) {
+    private boolean isDropped(ContainerRef ref) {
         try {
-            return !files.index().isAhead(ref, durable) && files.containers().use(ref, ContainerFile::work).dropped();
+            return files.containers().use(ref, ContainerFile::work).dropped();
         } catch (DamagedFileException _) {
             return true;
         }

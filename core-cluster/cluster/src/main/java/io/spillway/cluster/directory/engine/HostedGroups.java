@@ -184,13 +184,9 @@ final class HostedGroups implements AutoCloseable {
                         ? worker
                         : Thread.ofPlatform().name("directory-group-" + id).daemon().start(() -> work(id, self)));
             } else if (!group.changing()) {
-                release(group.id());
+                Optional.ofNullable(leases.remove(group.id())).ifPresent(CopySources::release);
             }
         }
-    }
-
-    private void release(int group) {
-        Optional.ofNullable(leases.remove(group)).ifPresent(CopySources::release);
     }
 
     private void work(int id, String self) {
@@ -226,8 +222,10 @@ final class HostedGroups implements AutoCloseable {
             return;
         }
         stop(id);
-        if (!resumes) {
-            release(id);
+        if (!resumes && (Files.exists(folders.of(id)) || leases.containsKey(id))) {
+            // The old replica may hold a lease, from joining or from a later copy.
+            leases.remove(id);
+            new CopySources(root.others().of(id, label(id).name()), addresses(group), () -> !closed).release();
         }
         if (own.isEmpty()) {
             folders.discard(id);

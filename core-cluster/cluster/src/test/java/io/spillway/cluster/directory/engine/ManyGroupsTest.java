@@ -105,7 +105,8 @@ class ManyGroupsTest {
             return map.groups().stream().allMatch(group -> !group.changing() && group.members().size() >= 3
                     && survey.leader(group).isPresent() && group.members().stream().allMatch(survey::runs))
                     && new GroupPlanner(map, survey, GroupPlanner.Conditions.NONE, Set.of()).next(() -> true)
-                            .equals(map);
+                            .equals(map)
+                    && new GroupPlanner(map, survey, GroupPlanner.Conditions.NONE, Set.of()).transfer().isEmpty();
         });
     }
 
@@ -206,7 +207,8 @@ class ManyGroupsTest {
 
         storage.engine().propose(writes.inline(fresh.getLast(), "counted", 10)).applied();
         DirectoryEngine counter = storage.engine();
-        counter.countUsageForQuotas(2);
+        leaderOf(1).engine().led().countUsageForQuotas(2);
+        counter.awaitCurrent();
         assertThat(counter.holdings(AccountName.DEFAULT)).as("without a quota").containsEntry(Limit.OBJECTS, 0L);
         counter.propose(new NamespaceCommand.LimitAccount(AccountName.DEFAULT, Limit.BYTES, Optional.of(1L))).applied();
         await("the count for a quota", () -> {
