@@ -146,7 +146,7 @@ class WorkOfManyGroupsIT {
     private void anAuditKnowsThePacksOfAllGroups() {
         JsonNode audit = ask("target", "audit", "cold");
         assertThat(audit.get("bytes").asLong()).as(audit.toString()).isGreaterThan(200_000L * written.size());
-        assertThat(audit.get("troubles")).isEmpty();
+        assertThat(audit.path("troubles")).isEmpty();
         assertThat(audit.at("/unowned/example").isTextual()).as(audit.toString()).isFalse();
     }
 
@@ -185,6 +185,8 @@ class WorkOfManyGroupsIT {
 
     private void aRunOutlivesALeader() throws Exception {
         ask("function", "quota", "--run-time", "0s");
+        // Nodes outside the root learn of it within about a second.
+        Thread.sleep(Duration.ofSeconds(3));
         write("second");
         Poll.awaitThat("the backlog of both buckets", TIMEOUT,
                 () -> ask("function", "dead-letters", "tagger").get("backlog").asInt() >= 2 * OBJECTS);

@@ -162,14 +162,25 @@ final class Connection extends ChannelInboundHandlerAdapter {
         try {
             Optional<Response> next = responses.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
             if (next == null) {
+                discardUnsent();
                 throw new SocketTimeoutException("the other node did not answer within " + timeout.toMillis() + " ms");
             }
             hasHeard |= next.isPresent();
             return next.orElseThrow(this::hungUp);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+            discardUnsent();
             throw new InterruptedIOException("interrupted while waiting for another node");
         }
+    }
+
+    /** Makes closing reset the connection. The kernel would otherwise deliver an abandoned request once a partition heals, minutes late. */
+    private void discardUnsent() {
+        channel.eventLoop().execute(() -> {
+            if (channel.isOpen()) {
+                channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            }
+        });
     }
 
     private IOException hungUp() {

@@ -3,8 +3,11 @@ package io.spillway.cluster.link;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import java.util.zip.CRC32C;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -321,6 +325,31 @@ class NodeLinkTest {
             return context;
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
+        }
+    }
+
+    /** A reset drops what the kernel has not delivered yet. */
+    @Test
+    void aCallThatTimesOutResetsItsConnection() throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLSv1.3");
+        tls.init(new KeyManager[]{first.keyManager()}, null, null);
+        try (ServerSocket silent = tls.getServerSocketFactory().createServerSocket(0, 1,
+                InetAddress.getLoopbackAddress());
+                NodeClient client = new NodeClient(new NodeAddress("127.0.0.1", silent.getLocalPort()), second)) {
+            var received = new FutureTask<>(() -> {
+                try (Socket socket = silent.accept()) {
+                    socket.getInputStream().read();
+                    socket.getOutputStream()
+                            .write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                    return socket.getInputStream().readAllBytes();
+                }
+            });
+            Thread.ofPlatform().daemon().start(received);
+            client.call("GET", "/answered", new byte[0], PATIENCE);
+
+            assertThatThrownBy(() -> client.call("POST", "/ignored", new byte[1], Duration.ofMillis(100)))
+                    .isInstanceOf(SocketTimeoutException.class);
+            assertThatThrownBy(received::get).hasRootCauseInstanceOf(SocketException.class);
         }
     }
 }
