@@ -11,8 +11,8 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
  * these figures are copied, and nothing is added up a second time, so nothing can drift.
  */
 public final class UsageCounter implements AutoCloseable {
-    /** More than clients change during one count, so that counting keeps up and finds their files still open. */
-    private static final int CONTAINERS_AT_ONCE = 128;
+    /** So few that their files stay open between the count and its note, and that writes wait only briefly. */
+    private static final int CONTAINERS_AT_ONCE = 32;
     /** Every node applies every group's counts. With many groups, those that no quota needs are taken in one of so many rounds. */
     private static final int LAZY_ROUNDS = 10;
 

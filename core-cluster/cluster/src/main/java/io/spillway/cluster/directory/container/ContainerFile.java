@@ -121,14 +121,14 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     }
 
     /** The outcomes, encoded, in the operations' order, and what there is to do now. */
-    public record Applied(List<byte[]> outcomes, ContainerWork work) {}
+    public record Applied(List<byte[]> outcomes, ContainerWork work, ContainerReads.Counted usage) {}
 
     private Applied apply(Database database, LogPosition position, List<Operation> operations) {
         Header header = this.header == null ? Header.load(database) : this.header;
         if (header.applied.index() >= position.index()) {
             return new Applied(
                     operations.stream().map(operation -> OperationTable.remembered(database, operation)).toList(),
-                    work(database, header, deadlines.isPresent()));
+                    work(database, header, deadlines.isPresent()), header.usageNow());
         }
         this.header = null;
         header.newLifecycle = false;
@@ -159,7 +159,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
             header.applied = position;
             header.store(database);
             return new Applied(outcomes, work(database, header,
-                    header.newLifecycle ? LifecycleTable.isSet(database) : deadlines.isPresent()));
+                    header.newLifecycle ? LifecycleTable.isSet(database) : deadlines.isPresent()), header.usageNow());
         });
         if (header.newDocuments) {
             documents = new AtomicReference<>();

@@ -281,8 +281,7 @@ final class FileReads implements ContainerReads {
 
     @Override
     public Counted counted() {
-        Header header = Header.load(file);
-        return new Counted(header.account, header.usage(), header.lastChange, header.uploads());
+        return Header.load(file).usageNow();
     }
 
     @Override

@@ -212,6 +212,10 @@ final class Header {
         return new OpenUploads(openUploads, partBytes);
     }
 
+    ContainerReads.Counted usageNow() {
+        return new ContainerReads.Counted(account, usage(), lastChange, uploads());
+    }
+
     /** Uploads and parts are no changes of objects, but the account's quota counts them. */
     void noteUploads(Counts before) {
         if ((openUploads != before.openUploads || partBytes != before.partBytes) && level.isAtLeast(FormatLevel.V24)) {

@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
 final class DirectoryUsage {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryUsage.class);
 
+    /** Fits the smallest log entry. */
+    private static final int RECENT_AT_ONCE = 512;
+
     private final DirectoryRouter router;
     /** Buckets take turns, so that busy ones starve no others. */
     private Optional<ContainerRef> cursor = Optional.empty();
@@ -56,6 +59,9 @@ final class DirectoryUsage {
         }
         List<ContainerRef> page = router.index().uncounted(cursor, limit);
         cursor = page.size() < limit ? Optional.empty() : Optional.of(page.getLast());
+        if (cursor.isPresent()) {
+            publishRecent();
+        }
         int counted = count(page);
         return cursor.isPresent() ? limit : counted;
     }
@@ -74,11 +80,34 @@ final class DirectoryUsage {
         uploading = router.index().withOpenUploads(Optional.empty(), limit);
         urgent.addAll(uploading);
         while (!page.isEmpty()) {
-            int _ = count(page.stream().filter(bucket -> urgent.size() >= limit || urgent.contains(bucket)
+            List<ContainerRef> needed = page.stream().filter(bucket -> urgent.size() >= limit || urgent.contains(bucket)
                     || router.namespace().byRef(bucket).map(ContainerEntry::account).filter(isLimited).isPresent())
-                    .toList());
+                    .toList();
+            if (count(needed) > 0 && page.size() == limit) {
+                publishRecent();
+            }
             page = page.size() < limit ? List.of() : router.index().uncounted(Optional.of(page.getLast()), limit);
         }
+    }
+
+    /** Keeps quotas current during a backlog. The buckets stay uncounted until their turn, because a note reopens the file. */
+    private void publishRecent() throws ObjectStoreException {
+        for (var group : router.hosted().all().entrySet()) {
+            if (group.getValue().leads()) {
+                List<NamespaceCommand.Count> counts = group.getValue().applier().usage().take(RECENT_AT_ONCE).entrySet()
+                        .stream()
+                        .filter(bucket -> router.root().home(bucket.getKey()).group() == group.getKey())
+                        .map(bucket -> countOf(bucket.getKey(), bucket.getValue())).toList();
+                if (!counts.isEmpty()) {
+                    Outcome.Applied _ = router.propose(new NamespaceCommand.CountUsage(counts)).applied();
+                }
+            }
+        }
+    }
+
+    private NamespaceCommand.Count countOf(ContainerRef bucket, ContainerReads.Counted now) {
+        return new NamespaceCommand.Count(bucket, now.account(), now.usage(),
+                Optional.of(now.uploads()).filter(_ -> countsUploads()));
     }
 
     private boolean countsUploads() {
@@ -91,9 +120,8 @@ final class DirectoryUsage {
         for (ContainerRef bucket : buckets) {
             try {
                 ContainerReads.Counted now = router.read(bucket, ContainerReads::counted);
-                Optional<OpenUploads> uploads = Optional.of(now.uploads()).filter(_ -> countsUploads());
-                counts.add(new NamespaceCommand.Count(bucket, now.account(), now.usage(), uploads));
-                notes.add(new ContainerCommand.NoteCount(bucket, now.position(), uploads));
+                counts.add(countOf(bucket, now));
+                notes.add(new ContainerCommand.NoteCount(bucket, now.position(), counts.getLast().uploads()));
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                 LOG.debug("Bucket {} is counted in a later pass", bucket, e);
             }

@@ -55,6 +55,7 @@ final class GroupApplier implements BatchApplier {
     private final Object arrival = new Object();
     private final Damages damages;
     private final RootFeed feed;
+    private final RecentUsage usage = new RecentUsage();
     /** Held while an entry is applied, and while a file is put in the place of another one. */
     private final ReentrantLock applying = new ReentrantLock();
     private volatile LogPosition applied = LogPosition.START;
@@ -88,6 +89,10 @@ final class GroupApplier implements BatchApplier {
         this.room = room;
         this.time = files.index().time();
         this.feed = new RootFeed(files.namespace().appliedIndex());
+    }
+
+    RecentUsage usage() {
+        return usage;
     }
 
     RootFeed feed() {
@@ -367,8 +372,10 @@ final class GroupApplier implements BatchApplier {
             }
             ContainerFile.Applied result = files.containers().use(ref, file -> file.apply(position, operations));
             works.put(ref, result.work());
+            usage.applied(ref, result);
             return result.outcomes();
         } catch (DamagedFileException e) {
+            usage.forget(ref);
             if (!held.containsKey(ref)) {
                 LOG.error("bucket {} refuses {} operations: {}", ref, operations.size(), e.getMessage());
             }

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
+import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -304,5 +305,17 @@ class ContainerCreationTest {
         directory.close();
         open();
         assertThat(create(BUCKET)).isNotEqualTo(ref);
+    }
+
+    @Test
+    void anAccountsUsageIsCurrentBeforeEveryBucketHasHadItsTurn() throws Exception {
+        for (int i = 0; i < 7; i++) {
+            directory.propose(writes.put(create(new ContainerName("bucket-" + i)), "k", 5)).applied();
+        }
+        AccountName account = directory.findContainer(new ContainerName("bucket-0")).orElseThrow().account();
+        for (int counted : List.of(2, 2, 2, 1, 0)) {
+            assertThat(directory.countUsage(2)).isEqualTo(counted);
+            assertThat(directory.holdings(account)).containsEntry(Limit.OBJECTS, 7L).containsEntry(Limit.BYTES, 35L);
+        }
     }
 }
