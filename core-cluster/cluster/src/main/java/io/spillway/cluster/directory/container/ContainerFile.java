@@ -120,7 +120,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         return file.write(database -> apply(database, position, operations));
     }
 
-    /** The outcomes, encoded, in the operations' order, and what there is to do now. */
+    /** The outcomes, encoded, in the operations' order, with the bucket's pending work and usage afterwards. */
     public record Applied(List<byte[]> outcomes, ContainerWork work, ContainerReads.Counted usage) {}
 
     private Applied apply(Database database, LogPosition position, List<Operation> operations) {

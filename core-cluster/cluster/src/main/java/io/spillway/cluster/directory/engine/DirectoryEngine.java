@@ -434,7 +434,7 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
     /**
      * Counts what containers hold, where it has changed since the last count. One thread at a time, so that the latest count is the last.
      *
-     * @return how many containers were counted; at most {@code limit}
+     * @return {@code limit} if more may follow, otherwise how many containers were counted
      */
     public int countUsage(int limit) throws ObjectStoreException {
         return usage.countNext(limit);

@@ -489,11 +489,12 @@ final class DirectoryGroup implements AutoCloseable {
         }
     }
 
-    /** Catching up can take long. A later copy takes the lease over, since it has the same holder. */
+    /** Waits at most until the lease expires. A later copy takes the lease over, since it has the same holder. */
     private void releaseOnceCurrent(CopySources sources) {
         long copied = opening;
+        long expiry = System.nanoTime() + DirectoryService.LEASE.toNanos();
         boolean current = false;
-        while (!closed.get() && !copying.get() && opening == copied) {
+        while (!closed.get() && !copying.get() && opening == copied && expiry - System.nanoTime() > 0) {
             if (current) {
                 sources.release();
                 return;

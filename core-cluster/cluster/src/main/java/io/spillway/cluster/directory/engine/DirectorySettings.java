@@ -14,7 +14,7 @@ import io.spillway.cluster.directory.raft.ReplicatedLogSettings;
  * How the directory is set up.
  *
  * @param folder of its files; made by {@link DirectoryEngine#open} where it is absent
- * @param openFiles most container files that are open at a time; up to 768 KiB of cache and about 7 descriptors each
+ * @param openFiles most container files that are open at a time; about 7 descriptors each, and up to 768 KiB of cache unless large and busy
  * @param flushEvery how often the files are brought to the disk, which bounds what the log keeps
  * @param graces how long remote bytes outlive the last reference to them
  * @param site that changes are said to be made at

@@ -286,7 +286,7 @@ final class GroupApplier implements BatchApplier {
         return shortWrites;
     }
 
-    /** An index after which the applied entries only wrote objects and parts; the maximum until the first entry is applied. */
+    /** An index after which the applied entries only wrote objects, parts and usage notes; the maximum until the first entry is applied. */
     long settingsIndex() {
         return settingsIndex;
     }

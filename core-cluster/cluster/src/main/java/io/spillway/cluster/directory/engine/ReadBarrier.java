@@ -26,7 +26,7 @@ final class ReadBarrier {
     /** What the caller is going to read. */
     enum Scope {
         EVERYTHING,
-        /** Everything except newly written objects and parts. */
+        /** Everything except newly written objects, parts and usage notes. */
         SETTINGS
     }
 

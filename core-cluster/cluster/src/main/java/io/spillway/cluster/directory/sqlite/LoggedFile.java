@@ -200,7 +200,7 @@ public final class LoggedFile implements AutoCloseable {
         return database.one("PRAGMA freelist_count", row -> row.number(1)).orElse(0L);
     }
 
-    /** Whether the flusher has something to do: entries that are not on the disk yet, or pages to give back. */
+    /** Whether the flusher has something to do: entries that are not on the disk yet, or pages or a large cache to give back. */
     public boolean wantsFlush() {
         return shrinking || tuning.isRaised() || firstUnflushed().isPresent();
     }
