@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,6 +29,7 @@ public final class ArchivingCloud implements UnaryOperator<CloudStore> {
     private final Map<CloudKey, Copy> copies = new ConcurrentHashMap<>();
     private final List<CloudKey> requests = new ArrayList<>();
     private final AtomicInteger polls = new AtomicInteger();
+    private final Set<CloudKey> polledAfterRequest = ConcurrentHashMap.newKeySet();
 
     private record Copy(Instant from, Instant until) {}
 
@@ -46,10 +48,10 @@ public final class ArchivingCloud implements UnaryOperator<CloudStore> {
         return polls.get();
     }
 
-    /** Moves ask in threads of their own, for which nobody waits who waits for all other work. */
+    /** Moves request restores in the background. Waits for the first poll of each, by which the engine has recorded it. */
     public void awaitRequests(int count) throws InterruptedException {
         long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (requests().size() < count && System.nanoTime() - end < 0) {
+        while (polledAfterRequest.size() < count && System.nanoTime() - end < 0) {
             TimeUnit.MILLISECONDS.sleep(10);
         }
     }
@@ -86,6 +88,9 @@ public final class ArchivingCloud implements UnaryOperator<CloudStore> {
             @Override
             public Readable readable(ExactRef ref) throws CloudException {
                 polls.incrementAndGet();
+                if (copies.containsKey(ref.key())) {
+                    polledAfterRequest.add(ref.key());
+                }
                 stat(ref.ref());
                 return readable(ref.key());
             }
