@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -232,9 +233,11 @@ public final class ArchiveRestores {
     }
 
     private Optional<ArchiveRestore> find(Subject subject) {
+        ArchiveRestore cached = known.get(subject);
         Optional<ArchiveRestore> found = texts.find(NAME + subject.name())
                 .map(text -> ArchiveRestore.read(subject, text)).filter(restore -> !restore.isOver(clock.instant()));
-        found.ifPresent(restore -> known.put(subject, restore));
+        // A restore that has finished meanwhile must not be replaced by this older read.
+        found.ifPresent(restore -> known.compute(subject, (_, now) -> Objects.equals(now, cached) ? restore : now));
         return found;
     }
 
