@@ -117,7 +117,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
      * already is passed over.
      */
     public Applied apply(LogPosition position, List<Operation> operations) {
-        return file.write(database -> apply(database, position, operations));
+        return file.write(() -> PrefetchQueries.of(operations), database -> apply(database, position, operations));
     }
 
     /** The outcomes, encoded, in the operations' order, with the bucket's pending work and usage afterwards. */

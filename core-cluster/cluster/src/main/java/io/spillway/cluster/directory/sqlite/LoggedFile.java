@@ -4,12 +4,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,7 @@ public final class LoggedFile implements AutoCloseable {
     private final FileFormat format;
     private final Database writer;
     private final WriterTuning tuning = new WriterTuning();
+    private final Prefetcher prefetcher;
     private final ReentrantLock writing = new ReentrantLock();
     private final Deque<Database> idleReaders = new ArrayDeque<>();
     private final Semaphore readers = new Semaphore(READERS);
@@ -56,6 +60,7 @@ public final class LoggedFile implements AutoCloseable {
         this.path = path;
         this.format = format;
         this.writer = writer;
+        this.prefetcher = new Prefetcher(() -> Database.openToRead(path, format));
     }
 
     public static LoggedFile open(Path path, FileFormat format) {
@@ -77,6 +82,13 @@ public final class LoggedFile implements AutoCloseable {
         } finally {
             writing.unlock();
         }
+    }
+
+    /** As {@link #write(Function)}. In a large, busy file, other threads meanwhile run queries for the pages that the work will need. */
+    public <T> T write(Supplier<List<Consumer<Database>>> prefetch, Function<Database, T> work) {
+        return write(database -> tuning.isRaised()
+                ? prefetcher.during(prefetch.get(), () -> work.apply(database))
+                : work.apply(database));
     }
 
     /** Runs queries on one committed state. */
@@ -163,6 +175,9 @@ public final class LoggedFile implements AutoCloseable {
         boolean due = write(database -> {
             boolean busy = checkpoint(database, "NOOP") >= CHECKPOINT_PAGES;
             tuning.adjust(database, busy);
+            if (!tuning.isRaised()) {
+                prefetcher.close();
+            }
             return busy && !stepping.isLocked();
         });
         if (due) {
@@ -313,6 +328,7 @@ public final class LoggedFile implements AutoCloseable {
             idleReaders.forEach(Database::close);
             idleReaders.clear();
         }
+        prefetcher.close();
         tuning.close();
         writer.close();
     }
