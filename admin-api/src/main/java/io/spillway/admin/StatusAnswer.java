@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param recalling objects on their way back
  * @param recalledToday objects that came back
  * @param redundancy null on a single volume, while no object has chunk files, and until repair has counted
+ * @param namespace whose accounts, objects and targets are shown; null while the cluster has only the default one
  */
 @Serdeable
 public record StatusAnswer(String version, String cluster, String node, String s3, @Nullable String swift,
@@ -22,7 +23,7 @@ public record StatusAnswer(String version, String cluster, String node, String s
         String defaultStoragePolicy, long bytesHere, List<Volume> volumes, List<Account> accounts,
         @Nullable Instant counted, List<Target> targets, long recalling, long recalledToday,
         @Nullable RedundancyAnswer redundancy,
-        List<Warning> alarms, List<Paused> paused) {
+        List<Warning> alarms, List<Paused> paused, @Nullable String namespace) {
     /** Something that a person has to look at, and how often it was met since. */
     @Serdeable
     public record Warning(String subject, String message, Instant since, long times) {}

@@ -22,6 +22,7 @@ import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.name.Namespace;
+import io.spillway.cluster.api.name.Namespaces;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
@@ -52,10 +53,12 @@ public class StatusController {
     private final AccountKeys keys;
     private final Clock clock;
     private final PolicyRegistry policies;
+    private final Namespaces namespaces;
 
     StatusController(ClusterView view, Facts facts, TieringEngine engine, TargetAdministration targets,
             MeteredTransitions moves, TierStatistics census, BackupScheduler backups, AccountKeys keys,
-            PolicyRegistry policies, Clock clock) {
+            PolicyRegistry policies, Optional<Namespaces> namespaces, Clock clock) {
+        this.namespaces = namespaces.orElse(Namespaces.NONE);
         this.clock = clock;
         this.policies = policies;
         this.keys = keys;
@@ -109,7 +112,8 @@ public class StatusController {
                                 alarm.times()))
                         .toList(),
                 policies.paused().stream().map(paused -> new StatusAnswer.Paused(paused.what(), paused.since()))
-                        .toList());
+                        .toList(),
+                namespaces.all().isEmpty() ? null : RequestNamespace.current().value());
     }
 
     static String silent(Instant since) {

@@ -63,7 +63,7 @@ final class StatusCommand implements Callable<Integer> {
         return String.join("\n", "spillway %s serves %s from %s%n".formatted(status.version(), status.s3(),
                 status.dataDirectory())
                 + (status.swift() == null ? "" : "Swift clients log in at %s%n".formatted(status.swift())) + site,
-                alarms(status) + paused(status), here(status), targets(status));
+                alarms(status) + paused(status), scope(status) + here(status), targets(status));
     }
 
     /** After a fire, this is what somebody has to know first. */
@@ -89,6 +89,13 @@ final class StatusCommand implements Callable<Integer> {
                 "paused since %s: %s. Nothing moves or expires by it; resume it with: spillway policy resume"
                         .formatted(TIME.format(paused.since()), paused.what())))
                 .collect(Collectors.joining());
+    }
+
+    private static String scope(StatusAnswer status) {
+        return status.namespace() == null
+                ? ""
+                : Paragraph.of("Objects, accounts and targets are those of namespace "
+                        + status.namespace() + ". For the others, see: spillway namespace list");
     }
 
     private static String here(StatusAnswer status) {

@@ -274,6 +274,8 @@ class NamespacesIT {
                     "policy simulate " + policy, "insights", "status", "search photos old", "outlook")
                     .forEach(tenant.cli()::done);
         }
+        assertThat(main.cli().done("status")).contains("those of namespace default");
+        assertThat(lab.cli().json("status").get("namespace").asText()).isEqualTo("lab");
         for (Tenant tenant : List.of(main, lab)) {
             tenant.cli().done("backup --to cold");
         }
