@@ -3,7 +3,11 @@ package io.spillway.cluster.directory.engine;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -53,6 +57,7 @@ final class ContainerCreation {
      * make a container active whose file is closed.
      */
     private final List<ReentrantLock> driving = Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
+    private final ReadWriteLock requests = new ReentrantReadWriteLock();
 
     ContainerCreation(DirectoryRouter router, Groups groups) {
         this(router, groups, PAGE);
@@ -80,6 +85,26 @@ final class ContainerCreation {
 
     /** Begins what a command is the first step of, and goes on to its end. The member that leads does it, since others take no turns. */
     Outcome begin(Command first) {
+        try {
+            if (requests.readLock().tryLock(Directory.PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+                try {
+                    return run(first);
+                } finally {
+                    requests.readLock().unlock();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return new Outcome.Refused(new Refusal.Busy("this node is forming a cluster"));
+    }
+
+    /** While this lock is held, requests wait to begin. Their steps must share a term, so a planned change of term takes it. */
+    Lock pause() {
+        return requests.writeLock();
+    }
+
+    private Outcome run(Command first) {
         if (!router.root().leads()) {
             return router.root().replica().map(replica -> replica.elsewhere(DirectoryService.CONTAINER, first))
                     .orElseGet(() -> forward(first));

@@ -146,7 +146,7 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
     public void join(GroupMember joining, List<NodeAddress> members, String replaced) throws IOException {
         Optional<DirectoryGroup> replica = router.root().replica();
         if (replica.isPresent()) {
-            replica.get().join(joining, members, replaced, () -> router.root().replica().isEmpty());
+            replica.get().catchUp().join(joining, members, replaced, () -> router.root().replica().isEmpty());
         } else if (!groups.isListed(joining.name())) {
             boolean _ = router.root().remote(GroupMap.ROOT).leader().admit(joining.node(), replaced);
         }
@@ -154,14 +154,19 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
 
     /** Makes this node the first member of a group, which others can join. */
     public void found(GroupMember member) throws IOException {
-        router.hosted().found(member);
+        containers.pause().lock();
+        try {
+            router.hosted().found(member);
+        } finally {
+            containers.pause().unlock();
+        }
     }
 
     /** Waits until this node has heard of the others; at once if it is alone. */
     public void awaitOthers() throws IOException {
         Optional<DirectoryGroup> replica = router.root().replica();
         if (replica.isPresent()) {
-            replica.get().awaitOthers(() -> router.root().replica().isEmpty());
+            replica.get().catchUp().awaitOthers(() -> router.root().replica().isEmpty());
         }
         NodeAdmission.confirm(router.root(), groups.map());
     }

@@ -11,13 +11,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
@@ -47,7 +44,6 @@ import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupSurvey;
-import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.RefusedCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,13 +64,9 @@ final class DirectoryGroup implements AutoCloseable {
     /** For the answer of a leader that may be frozen. Another one is elected in less. */
     private static final Duration ATTEMPT = Duration.ofSeconds(3);
     private static final Duration CATCHING_UP = Duration.ofSeconds(5);
-    private static final Duration START_LIMIT = Duration.ofMinutes(10);
 
     /** More than there are ever changes between two copies. */
     private static final long MANY = 1L << 40;
-    private static final Duration BETWEEN_REPAIRS = Duration.ofSeconds(1);
-
-    private static final AtomicLong OPENINGS = new AtomicLong();
 
     private final DirectorySettings settings;
     /** Where a group other than the root takes the format level and the time from, so that neither jumps when a bucket moves. */
@@ -84,14 +76,10 @@ final class DirectoryGroup implements AutoCloseable {
     private final RandomGenerator random;
     private final DirectoryRoom room;
     private final AtomicBoolean closed = new AtomicBoolean();
-    private final AtomicBoolean copying = new AtomicBoolean();
-    /** Changes when the files are replaced by those of another member. */
-    private volatile long opening = OPENINGS.incrementAndGet();
+    private final CatchUp catchUp = new CatchUp(this);
     private final FileRepairs repairs = new FileRepairs(this);
     private volatile Optional<OtherMembers> others;
     private volatile Running running;
-    /** Members by whom this one has joined; it may know no others yet. */
-    private volatile List<NodeAddress> joined = List.of();
     private volatile @Nullable Instant standsSince;
     private final ReadBarrier barrier = new ReadBarrier(() -> others.flatMap(all -> all.readIndex(running.log)));
 
@@ -147,7 +135,7 @@ final class DirectoryGroup implements AutoCloseable {
             GroupApplier applier = new GroupApplier(files, room, repairs);
             ReplicatedLog log = ReplicatedLog.open(settings.folder().resolve("raft"), settings.log(), applier,
                     others.<Membership>map(all -> all.self().membership()).orElseGet(Membership.Alone::new),
-                    this::fallenBehind);
+                    catchUp::fallenBehind);
             applier.replayed();
             GroupTime time = new GroupTime(clock, ticks, applier::time, files.index().passed());
             Flusher flusher = new Flusher(files, room, applier, log, time, settings.flushEvery());
@@ -214,7 +202,7 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     long registryChanges() {
-        return others.isEmpty() ? 0 : 1 + opening * MANY + running.applier.registryChanges();
+        return others.isEmpty() ? 0 : 1 + catchUp.opening() * MANY + running.applier.registryChanges();
     }
 
     /** All members; none while this node is alone. */
@@ -367,46 +355,6 @@ final class DirectoryGroup implements AutoCloseable {
         }
     }
 
-    /** The same at the start, which may wait for other nodes to start too. */
-    void awaitOthers(BooleanSupplier needless) throws IOException {
-        long end = System.nanoTime() + START_LIMIT.toNanos();
-        while (!needless.getAsBoolean()) {
-            long before = appliedIndex();
-            try {
-                awaitCurrent();
-                discardUnfinishedCopy();
-                return;
-            } catch (ObjectStoreException.Unavailable e) {
-                if (needless.getAsBoolean()) {
-                    return;
-                }
-                if (closed.get() || Thread.currentThread().isInterrupted()) {
-                    throw new IOException("this node was stopped while it waited for a quorum", e);
-                }
-                if (copying.get() || appliedIndex() > before) {
-                    end = System.nanoTime() + START_LIMIT.toNanos();
-                    continue;
-                }
-                if (System.nanoTime() - end > 0) {
-                    throw new IOException("this node has not reached a quorum of the nodes in "
-                            + START_LIMIT.toMinutes()
-                            + " minutes; start them. If most are lost for good, run: spillway cluster recover", e);
-                }
-                if (others.isPresent() && others.get().isRemoved(running.log)) {
-                    throw new IOException(OtherMembers.REMOVED, e);
-                }
-                LOG.info(
-                        "waiting for a quorum of the nodes ({}). If most are lost for good, stop this node and run: spillway cluster recover",
-                        Optional.ofNullable(e.getCause()).map(Throwable::getCause).map(Throwable::toString)
-                                .orElse("no answer yet"));
-            }
-        }
-    }
-
-    private synchronized void discardUnfinishedCopy() throws IOException {
-        DirectoryCopy.delete(DirectoryCopy.staging(settings.folder()));
-    }
-
     /** Waits until an entry has been applied here. */
     boolean awaitApplied(long index, Duration patience) {
         try {
@@ -440,78 +388,29 @@ final class DirectoryGroup implements AutoCloseable {
         others = Optional.of(group);
         // The files stay open, so reads go on.
         ReplicatedLog log = ReplicatedLog.open(raft, settings.log(), alone.applier, member.membership(),
-                this::fallenBehind);
+                catchUp::fallenBehind);
         Flusher flusher = new Flusher(alone.files, room, alone.applier, log, alone.time, settings.flushEvery());
         flusher.start();
         running = new Running(alone.files, alone.applier, log, flusher, alone.time);
-        awaitOthers(() -> false);
+        catchUp.awaitOthers(() -> false);
     }
 
-    /** Others have purged what this member needs next, since it was away for long: it copies their files. */
-    private void fallenBehind() {
-        if (!closed.get() && copying.compareAndSet(false, true)) {
-            Thread.ofPlatform().name("directory-copy").daemon().start(this::copy);
+    CatchUp catchUp() {
+        return catchUp;
+    }
+
+    /** Closes the log and the files without a flush, so that a copy can replace them. */
+    synchronized void suspend() throws IOException {
+        running.flusher.close();
+        running.log.close();
+        running.files.close();
+    }
+
+    synchronized void resume() throws IOException {
+        running = start();
+        if (closed.get()) {
+            suspend();
         }
-    }
-
-    private synchronized void copy() {
-        Running old = running;
-        LOG.info("this node is too far behind to catch up from the Raft log, and is copying the cluster's metadata");
-        try {
-            old.flusher.close();
-            old.log.close();
-            old.files.close();
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("the old metadata store did not close cleanly; it is replaced", e);
-        }
-        while (!closed.get()) {
-            try {
-                CopySources sources = sources(knownMembers());
-                new DirectoryCopy(sources, settings.folder()).run();
-                // From here on it may fall behind anew.
-                copying.set(false);
-                running = start();
-                opening = OPENINGS.incrementAndGet();
-                if (closed.get()) {
-                    running.flusher.close();
-                    running.log.close();
-                    running.files.close();
-                }
-                LOG.info("the metadata copy is complete; this node resumes");
-                Thread.startVirtualThread(() -> releaseOnceCurrent(sources));
-                return;
-            } catch (IOException | RuntimeException e) {
-                LOG.warn("the metadata cannot be copied now; retrying: {}", e.getMessage());
-                if (!pause(BETWEEN_REPAIRS)) {
-                    return;
-                }
-            }
-        }
-    }
-
-    /** Waits at most until the lease expires. A later copy takes the lease over, since it has the same holder. */
-    private void releaseOnceCurrent(CopySources sources) {
-        long copied = opening;
-        long expiry = System.nanoTime() + DirectoryService.LEASE.toNanos();
-        boolean current = false;
-        while (!closed.get() && !copying.get() && opening == copied && expiry - System.nanoTime() > 0) {
-            if (current) {
-                sources.release();
-                return;
-            }
-            current = isCurrent();
-        }
-    }
-
-    /** As they stand on the disk: the log forgets them for moments while the leader tells it that it is behind. */
-    private List<NodeAddress> knownMembers() throws IOException {
-        List<Peer> known = ReplicatedLog.members(settings.folder().resolve("raft"));
-        return Stream.concat(joined.stream(), known.stream().map(GroupMember::addressOf)).distinct().toList();
-    }
-
-    /** Names members that this one's log may not know yet. */
-    void introduce(List<NodeAddress> members) {
-        joined = members;
     }
 
     /** The name of this member. */
@@ -524,7 +423,7 @@ final class DirectoryGroup implements AutoCloseable {
         boolean leads = leads();
         List<GroupMap.Replica> members = members().stream().map(GroupMember::replica).toList();
         return new GroupSurvey.Status(name(), term(), appliedIndex(), leads,
-                fit && !copying.get() && applier().heldFrom() == Long.MAX_VALUE && log().takesProposals(),
+                fit && !catchUp.isCopying() && applier().heldFrom() == Long.MAX_VALUE && log().takesProposals(),
                 leads && log().hasStableMembers() ? members : List.of());
     }
 
@@ -535,31 +434,6 @@ final class DirectoryGroup implements AutoCloseable {
         } catch (ProposalOutcomeUnknown e) {
             throw new RefusedCall(RefusedCall.CONFLICT, String.valueOf(e.getMessage()));
         }
-    }
-
-    private CopySources sources(List<NodeAddress> members) {
-        return new CopySources(others.orElseThrow(), members, () -> !closed.get());
-    }
-
-    /** As {@link DirectoryEngine#join}. */
-    void join(GroupMember joining, List<NodeAddress> members, String replaced, BooleanSupplier needless)
-            throws IOException {
-        joined = members;
-        CopySources sources = sources(members);
-        sources.retry("Joining the cluster", () -> {
-            long before = appliedIndex();
-            sources.lease();
-            try {
-                sources.askLeader(DirectoryService.JOIN + "?name=" + joining.name() + "&address=" + joining.address()
-                        + "&replaces=" + replaced).close();
-            } finally {
-                if (copying.get() || appliedIndex() > before) {
-                    sources.progressed();
-                }
-            }
-        });
-        awaitOthers(needless);
-        sources.release();
     }
 
     /** Answers false if the thread is to end. */

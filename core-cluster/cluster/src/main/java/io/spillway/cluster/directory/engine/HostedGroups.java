@@ -177,7 +177,7 @@ final class HostedGroups implements AutoCloseable {
         for (Group group : map.groups()) {
             Optional<Replica> own = group.on(self);
             Optional<DirectoryGroup> replica = replica(group.id());
-            replica.ifPresent(open -> open.introduce(addresses(group)));
+            replica.ifPresent(open -> open.catchUp().introduce(addresses(group)));
             if (!own.map(Replica::name).equals(replica.map(DirectoryGroup::name))
                     || own.isEmpty() && stored.contains(group.id())) {
                 workers.compute(group.id(), (id, worker) -> worker != null && worker.isAlive()
@@ -253,7 +253,7 @@ final class HostedGroups implements AutoCloseable {
                 leases.put(id, sources);
             }
         }
-        open(id).introduce(addresses(group));
+        open(id).catchUp().introduce(addresses(group));
         LOG.info("This node holds a replica of metadata group {}, as member {}", id, label.name());
     }
 

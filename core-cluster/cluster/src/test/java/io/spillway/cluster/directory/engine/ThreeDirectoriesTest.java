@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -138,6 +140,27 @@ class ThreeDirectoriesTest {
         }
         assertThat(a.engine().members()).extracting(Peer::name).containsExactlyInAnyOrder("a", "b", "c");
         assertEqual(a, b, c);
+    }
+
+    @Test
+    void bucketsAreCreatedAndDeletedDuringTheFirstInvitation() throws Exception {
+        nodes = new NodesTogether(folder, MUCH);
+        a = nodes.found("a");
+        AtomicBoolean founded = new AtomicBoolean();
+        CountDownLatch running = new CountDownLatch(1);
+        var client = CompletableFuture.runAsync(() -> {
+            for (int i = 0; !founded.get(); i++) {
+                running.countDown();
+                assertThat(a.engine().deleteContainer(bucket(a, "bucket-" + i))).isInstanceOf(Outcome.Done.class);
+            }
+        }, Thread::startVirtualThread);
+        running.await();
+        try {
+            nodes.found(a);
+        } finally {
+            founded.set(true);
+        }
+        client.join();
     }
 
     /** Its certificate was there, and its log still that of one node. */
