@@ -3,6 +3,7 @@ package io.spillway.tier.archive;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestore.Subject;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.target.Targets;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -214,14 +216,15 @@ public final class ArchiveRestores {
         long begun = System.nanoTime();
         if (begun - readAgain >= 0) {
             Set<Subject> found = new HashSet<>();
-            Set<Subject> before = Set.copyOf(known.keySet());
+            Map<Subject, ArchiveRestore> before = new HashMap<>(known);
             texts.all(NAME).forEach((name, text) -> {
                 Subject subject = Subject.named(name.substring(NAME.length()));
                 found.add(subject);
-                known.put(subject, ArchiveRestore.read(subject, text));
+                refresh(subject, before.get(subject), ArchiveRestore.read(subject, text));
             });
             // What was added meanwhile is not old.
-            before.stream().filter(subject -> !found.contains(subject)).forEach(known::remove);
+            before.keySet().removeAll(found);
+            before.forEach(known::remove);
             long now = System.nanoTime();
             readAgain = now + PART_READING * (now - begun);
         }
@@ -236,9 +239,13 @@ public final class ArchiveRestores {
         ArchiveRestore cached = known.get(subject);
         Optional<ArchiveRestore> found = texts.find(NAME + subject.name())
                 .map(text -> ArchiveRestore.read(subject, text)).filter(restore -> !restore.isOver(clock.instant()));
-        // A restore that has finished meanwhile must not be replaced by this older read.
-        found.ifPresent(restore -> known.compute(subject, (_, now) -> Objects.equals(now, cached) ? restore : now));
+        found.ifPresent(restore -> refresh(subject, cached, restore));
         return found;
+    }
+
+    /** Caches a read, unless the entry has changed since the read began. */
+    private void refresh(Subject subject, @Nullable ArchiveRestore before, ArchiveRestore read) {
+        known.compute(subject, (_, now) -> Objects.equals(now, before) ? read : now);
     }
 
     private Optional<ArchiveRestore> ask(Subject subject, int days, Speed speed) throws ObjectStoreException {

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.account.Limit;
@@ -39,6 +40,8 @@ final class DirectoryUsage {
     private final DirectoryRouter router;
     /** Buckets take turns, so that busy ones starve no others. */
     private Optional<ContainerRef> cursor = Optional.empty();
+    /** Buckets whose counts were proposed since leadership was last checked. */
+    private final Set<ContainerRef> published = new HashSet<>();
     private boolean uploadsCounted;
     private List<ContainerRef> uploading = List.of();
 
@@ -48,6 +51,15 @@ final class DirectoryUsage {
 
     /** One thread at a time, so that the latest count is the last. Returns less than the limit at the end of each pass. */
     synchronized int countNext(int limit) throws ObjectStoreException {
+        Map<Integer, Long> terms = ledTerms();
+        try {
+            return countPage(limit);
+        } finally {
+            recountIfDeposed(terms);
+        }
+    }
+
+    private int countPage(int limit) throws ObjectStoreException {
         if (!uploadsCounted && countsUploads()) {
             // An upgrade and a restore leave open uploads that were never counted.
             for (var page = router.index().withOpenUploads(Optional.empty(), limit); !page.isEmpty(); page = router
@@ -58,10 +70,10 @@ final class DirectoryUsage {
             uploadsCounted = true;
         }
         List<ContainerRef> page = router.index().uncounted(cursor, limit);
-        cursor = page.size() < limit ? Optional.empty() : Optional.of(page.getLast());
-        if (cursor.isPresent()) {
+        if (page.size() == limit) {
             publishRecent();
         }
+        cursor = page.size() < limit ? Optional.empty() : Optional.of(page.getLast());
         int counted = count(page);
         return cursor.isPresent() ? limit : counted;
     }
@@ -80,11 +92,17 @@ final class DirectoryUsage {
         uploading = router.index().withOpenUploads(Optional.empty(), limit);
         urgent.addAll(uploading);
         while (!page.isEmpty()) {
+            Map<Integer, Long> terms = ledTerms();
             List<ContainerRef> needed = page.stream().filter(bucket -> urgent.size() >= limit || urgent.contains(bucket)
                     || router.namespace().byRef(bucket).map(ContainerEntry::account).filter(isLimited).isPresent())
                     .toList();
-            if (count(needed) > 0 && page.size() == limit) {
-                publishRecent();
+            try {
+                if (!needed.isEmpty() && page.size() == limit) {
+                    publishRecent();
+                }
+                int _ = count(needed);
+            } finally {
+                recountIfDeposed(terms);
             }
             page = page.size() < limit ? List.of() : router.index().uncounted(Optional.of(page.getLast()), limit);
         }
@@ -99,10 +117,36 @@ final class DirectoryUsage {
                         .filter(bucket -> router.root().home(bucket.getKey()).group() == group.getKey())
                         .map(bucket -> countOf(bucket.getKey(), bucket.getValue())).toList();
                 if (!counts.isEmpty()) {
-                    Outcome.Applied _ = router.propose(new NamespaceCommand.CountUsage(counts)).applied();
+                    publish(counts);
                 }
             }
         }
+    }
+
+    private void publish(List<NamespaceCommand.Count> counts) throws ObjectStoreException {
+        counts.forEach(count -> published.add(count.container()));
+        Outcome.Applied _ = router.propose(new NamespaceCommand.CountUsage(counts)).applied();
+    }
+
+    /** In parallel, so that they share log entries. */
+    private void proposeAll(List<? extends ContainerCommand> commands) {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            commands.forEach(command -> threads.execute(() -> router.propose(command)));
+        }
+    }
+
+    private Map<Integer, Long> ledTerms() {
+        return router.hosted().all().entrySet().stream().filter(group -> group.getValue().leads())
+                .collect(Collectors.toMap(Map.Entry::getKey, group -> group.getValue().term()));
+    }
+
+    /** A deposed leader's counts may have overwritten its successor's. An empty correction marks each bucket as uncounted. */
+    private void recountIfDeposed(Map<Integer, Long> terms) {
+        if (!published.isEmpty() && !ledTerms().entrySet().containsAll(terms.entrySet())) {
+            proposeAll(
+                    published.stream().map(bucket -> new ContainerCommand.CorrectUsage(bucket, Usage.NONE)).toList());
+        }
+        published.clear();
     }
 
     private NamespaceCommand.Count countOf(ContainerRef bucket, ContainerReads.Counted now) {
@@ -127,11 +171,9 @@ final class DirectoryUsage {
             }
         }
         if (!counts.isEmpty()) {
-            Outcome.Applied _ = router.propose(new NamespaceCommand.CountUsage(counts)).applied();
-            // Side by side, they share log entries. A bucket whose note fails is counted again.
-            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-                notes.forEach(note -> threads.execute(() -> router.propose(note)));
-            }
+            publish(counts);
+            // A bucket whose note fails is counted again.
+            proposeAll(notes);
         }
         return counts.size();
     }

@@ -16,7 +16,7 @@ final class RecentUsage {
     private final Map<ContainerRef, ContainerReads.Counted> buckets = new LinkedHashMap<>();
 
     synchronized void applied(ContainerRef bucket, ContainerFile.Applied result) {
-        if (result.work().uncounted() && buckets.size() < MAX_BUCKETS) {
+        if (result.work().uncounted() && (buckets.size() < MAX_BUCKETS || buckets.containsKey(bucket))) {
             buckets.put(bucket, result.usage());
         } else {
             forget(bucket);
