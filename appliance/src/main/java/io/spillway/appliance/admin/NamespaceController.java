@@ -64,7 +64,7 @@ public class NamespaceController {
         NamespaceName name = Parameter.read(NamespaceName::new, wanted.name());
         Namespace old = directory.namespaces().find(name)
                 .orElseGet(() -> new Namespace(name, s3.region(), Optional.empty(), Optional.empty(), List.of()));
-        change(HttpStatus.BAD_REQUEST, () -> registry.put(wanted.over(old)));
+        change(HttpStatus.BAD_REQUEST, () -> registry.put(wanted.over(old, s3.region())));
         return answer(name, view.status());
     }
 
@@ -72,7 +72,9 @@ public class NamespaceController {
     @Delete("/{name}")
     @Needs(Role.OPERATOR)
     void removeNamespace(@PathVariable String name) {
-        change(HttpStatus.CONFLICT, () -> registry.remove(Parameter.read(NamespaceName::new, name)));
+        NamespaceName namespace = Parameter.read(NamespaceName::new, name);
+        change(directory.namespaces().exists(namespace) ? HttpStatus.CONFLICT : HttpStatus.NOT_FOUND,
+                () -> registry.remove(namespace));
     }
 
     private static void change(HttpStatus refusal, Runnable change) {
@@ -103,8 +105,8 @@ public class NamespaceController {
     @Serdeable
     record NewNamespace(@Nullable String name, @Nullable String region, @Nullable String domain,
             @Nullable String storagePolicy, @Nullable List<String> slots) {
-        Namespace over(Namespace old) {
-            return new Namespace(old.name(), region == null ? old.region() : region,
+        Namespace over(Namespace old, String defaultRegion) {
+            return new Namespace(old.name(), region == null ? old.region() : unlessEmpty(region).orElse(defaultRegion),
                     domain == null ? old.domain() : unlessEmpty(domain),
                     storagePolicy == null
                             ? old.storagePolicy()

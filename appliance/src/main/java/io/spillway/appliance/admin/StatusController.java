@@ -79,7 +79,8 @@ public class StatusController {
         Optional<TierStatistics.Count> count = census.latest();
         Map<String, Moves> today = moves.todayInCluster();
         List<Alarm> alarms = new ActiveAlarms(engine, targets, keys, clock).list(status, count);
-        long lost = count.map(TierStatistics.Count::lostBytes).orElse(0L);
+        long lost = count.map(counted -> counted.lostBytesByNamespace().getOrDefault(RequestNamespace.current(), 0L))
+                .orElse(0L);
         long away = count.stream().flatMap(counted -> counted.targets().entrySet().stream())
                 .filter(target -> RequestNamespace.contains(target.getKey())).map(Map.Entry::getValue)
                 .mapToLong(TierStatistics.InTarget::bytesOnlyThere).sum();

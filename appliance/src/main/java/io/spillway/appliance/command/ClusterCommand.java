@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -188,6 +189,10 @@ final class ClusterCommand {
             @Parameters(paramLabel = "BUCKET", arity = "0..1", description = "Show only this bucket's group.") @Nullable String bucket,
             @Option(names = "--buckets-of", paramLabel = "GROUP", description = "List this group's buckets instead.") @Nullable Integer group,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        if (bucket != null && group != null) {
+            throw new ParameterException(Objects.requireNonNull(spec).commandLine(),
+                    "BUCKET and --buckets-of exclude each other; give one");
+        }
         try (AdminClient client = appliance.connect()) {
             if (group != null) {
                 answer.print(out, client, ClusterCalls.groupBuckets(group),

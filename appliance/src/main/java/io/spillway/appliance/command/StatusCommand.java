@@ -173,8 +173,8 @@ final class StatusCommand implements Callable<Integer> {
             }
         }
         if (status.recalling() + status.recalledToday() > 0) {
-            text.append("recalled today: %,d; being recalled: %,d%n".formatted(status.recalledToday(),
-                    status.recalling()));
+            text.append("recalled today: %,d; being recalled: %,d%s%n".formatted(status.recalledToday(),
+                    status.recalling(), status.namespace() == null ? "" : " (in all namespaces)"));
         }
         return text.toString();
     }

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.spillway.admin.AdminClient;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.tier.alarm.Alarm;
@@ -108,6 +109,7 @@ class RestoreCommandTest {
             TierStatistics.Count count = node.routes().census().latest().orElseThrow();
             assertThat(count.lostObjects()).isEqualTo(1);
             assertThat(count.lostBytes()).isEqualTo(100_000);
+            assertThat(count.lostBytesByNamespace()).containsOnlyKeys(NamespaceName.DEFAULT);
 
             node.put("raw-1", "only here", new byte[10]);
         }

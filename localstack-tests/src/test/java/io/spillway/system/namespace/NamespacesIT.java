@@ -166,7 +166,7 @@ class NamespacesIT {
     }
 
     @Test
-    void onlyAnEmptyNamespaceIsRemoved() {
+    void onlyAnEmptyNamespaceIsRemoved() throws Exception {
         Map.of("Lab", "not legal", "default", "always exists", "x --slots flash", "--storage-policy",
                 "x --domain a.lab.test", "overlaps")
                 .forEach((options, remedy) -> assertThat(main.cli().refused("namespace create " + options))
@@ -177,7 +177,9 @@ class NamespacesIT {
         assertThat(main.cli().refused("namespace remove brief")).contains("account one");
         assertThat(main.cli().refused("account remove --yes brief~one")).contains("--namespace");
         brief.done("account remove --yes one");
+        assertThat(main.cli().json("namespace create brief --region=").get("region").asText()).isEqualTo(main.region());
         main.cli().done("namespace remove brief");
+        assertThat(main.cli().refused("namespace remove brief")).contains("no namespace");
         assertThat(brief.refused("key create --account one")).contains("no namespace", "--namespace brief");
     }
 

@@ -20,6 +20,7 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -102,7 +103,11 @@ public final class TierStatistics {
      */
     public record Count(Instant at, Duration took, Map<String, InTarget> targets,
             Map<ContainerName, Map<String, Long>> buckets, Map<Share, InTarget> shares, long lostObjects,
-            long lostBytes) {
+            Map<NamespaceName, Long> lostBytesByNamespace) {
+        public long lostBytes() {
+            return lostBytesByNamespace.values().stream().mapToLong(Long::longValue).sum();
+        }
+
         /** What a target holds, alone or as one of a pair. */
         public InTarget of(String target) {
             return targets.entrySet().stream().filter(in -> TargetRecords.members(in.getKey()).contains(target))
@@ -232,18 +237,19 @@ public final class TierStatistics {
             }
             page = candidates.containers(Optional.of(page.getLast().name()), CONTAINERS);
         }
-        long[] gone = new long[2];
+        long[] gone = new long[1];
+        Map<NamespaceName, Long> lostBytes = new HashMap<>();
         try {
             LostObjectList.read(lost.list(), object -> {
                 if (isLost(object)) {
                     gone[0]++;
-                    gone[1] += object.size();
+                    lostBytes.merge(object.container().namespace(), object.size(), Long::sum);
                 }
             });
         } catch (IOException | RuntimeException e) {
             LOG.warn("lost objects are not counted in full, since their list cannot be read: {}", e.toString());
         }
-        return new Count(at, Duration.ofNanos(System.nanoTime() - begin), targets, buckets, shares, gone[0], gone[1]);
+        return new Count(at, Duration.ofNanos(System.nanoTime() - begin), targets, buckets, shares, gone[0], lostBytes);
     }
 
     /**

@@ -62,7 +62,7 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
                 ? Stream.of(Result.values()).map(result -> count(result) + " " + result.label())
                         .collect(Collectors.joining(", "))
                         + ". Check bucket " + into.orElseThrow() + ", then run: spillway salvage " + bucket
-                        + " --discard"
+                        + " --discard" + (bucket.namespace().isDefault() ? "" : " --namespace " + bucket.namespace())
                 : problem.orElse("it is not finished; \"spillway salvage\" shows its progress");
     }
 

@@ -129,8 +129,10 @@ public final class Salvages implements AutoCloseable {
         if (abandoned instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             throw new RefusedException("bucket " + lost.name()
                     + " is not lost: a node has its metadata, or does not answer and may"
-                    + " have it. If \"spillway cluster status\" shows a node as away, start it, or remove it if it is gone for good. If its database is damaged everywhere but"
-                    + " still opens, --force gives it up permanently");
+                    + " have it. If \"spillway cluster status\" shows a node as away, start it, or remove it if it is gone for good"
+                    + (force
+                            ? ""
+                            : ". If its database is damaged everywhere but still opens, --force gives it up permanently"));
         }
         Outcome.Applied _ = abandoned.applied();
         // The new bucket takes its place in the account's quota.

@@ -271,8 +271,19 @@ public final class ContainerFiles implements AutoCloseable {
     }
 
     private void tell(ContainerRef ref, DamagedFileException e) {
-        Damage first = new Damage(String.valueOf(e.getMessage()), clock.instant(), 1);
+        Damage first = new Damage(withRemedy(ref, e), clock.instant(), 1);
         met.merge(ref, first, (known, _) -> known.again());
+    }
+
+    private String withRemedy(ContainerRef ref, DamagedFileException e) {
+        return e.getMessage() + (e instanceof DamagedRowException || isAbandoned(ref)
+                ? ""
+                : "; if no node has it intact, see \"spillway salvage --help\"");
+    }
+
+    /** Omits the file's directory, which only the alarm and the log name. */
+    public String clientMessage(ContainerRef ref, DamagedFileException e) {
+        return withRemedy(ref, e).replace(pathOf(ref).toString(), ref.value() + ".db");
     }
 
     /** Damage that was met since the start, of each container the first. */

@@ -95,20 +95,26 @@ final class ContainerCreation {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+            return new Outcome.Refused(new Refusal.Busy("the request was interrupted"));
         }
         return new Outcome.Refused(new Refusal.Busy("this node is forming a cluster"));
     }
 
     /** While this lock is held, requests wait to begin. Their steps must share a term, so a planned change of term takes it. */
-    Lock pause() {
+    Lock pauseLock() {
         return requests.writeLock();
     }
 
     private Outcome run(Command first) {
         if (!router.root().leads()) {
-            return router.root().replica().map(replica -> replica.elsewhere(DirectoryService.CONTAINER, first))
+            return router.root().replica()
+                    .map(replica -> replica.elsewhere(DirectoryService.CONTAINER, first, () -> runAsLeader(first)))
                     .orElseGet(() -> forward(first));
         }
+        return runAsLeader(first);
+    }
+
+    private Outcome runAsLeader(Command first) {
         long term = router.root().term();
         return switch (first) {
             case ReserveName reserve -> finish(reserve.name(), router.proposeHere(term, reserve));

@@ -154,11 +154,11 @@ public final class DirectoryEngine extends BucketQueries implements AutoCloseabl
 
     /** Makes this node the first member of a group, which others can join. */
     public void found(GroupMember member) throws IOException {
-        containers.pause().lock();
+        containers.pauseLock().lock();
         try {
             router.hosted().found(member);
         } finally {
-            containers.pause().unlock();
+            containers.pauseLock().unlock();
         }
     }
 

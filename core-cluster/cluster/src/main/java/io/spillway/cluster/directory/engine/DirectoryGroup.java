@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -40,7 +41,6 @@ import io.spillway.cluster.directory.raft.ProposalRefused;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
-import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupSurvey;
@@ -242,8 +242,8 @@ final class DirectoryGroup implements AutoCloseable {
         return new OperationId(HexId.inOrderOfTime(clock.millis(), random));
     }
 
-    /** Has the member that leads do something that begins with a command, and waits until its effects are here. */
-    Outcome elsewhere(String path, Command command) {
+    /** Has the member that leads do something that begins with a command, and waits until its effects are here. If this member is elected meanwhile, it runs {@code here}. */
+    Outcome elsewhere(String path, Command command, Supplier<Outcome> here) {
         Operation operation = time().operation(newOperation(), Origin.APPLIANCE, command);
         Outcome last = new Outcome.Refused(new Refusal.Busy("the cluster has no leader now"));
         long deadline = System.nanoTime() + Directory.PATIENCE.toNanos();
@@ -259,7 +259,7 @@ final class DirectoryGroup implements AutoCloseable {
                 return new Outcome.Unknown(String.valueOf(e.getMessage()));
             }
         } while (pause() && System.nanoTime() < deadline && !leads());
-        return last;
+        return leads() ? here.get() : last;
     }
 
     /** Proposes until there is an answer or the patience is over; the operation id makes a repeat harmless. */
@@ -484,10 +484,7 @@ final class DirectoryGroup implements AutoCloseable {
         repairs.metByReader(ref);
         String name = root.map(RootView::namespace).orElse(files().namespace()).byRef(ref)
                 .map(entry -> entry.name().value()).orElse("");
-        return new ObjectStoreException.Damaged("bucket " + name + ": " + e.getMessage()
-                + (e instanceof DamagedRowException || files().containers().isAbandoned(ref)
-                        ? ""
-                        : "; if no node has it intact, see \"spillway salvage --help\""),
+        return new ObjectStoreException.Damaged("bucket " + name + ": " + files().containers().clientMessage(ref, e),
                 e);
     }
 

@@ -223,6 +223,7 @@ final class GroupApplier implements BatchApplier {
         applying.lock();
         try {
             files.containers().replace(ref, repair.catchUp(applied.index()));
+            usage.forget(ref);
             files.index().update(applied, Map.of(ref, files.containers().use(ref, ContainerFile::work)));
             held.remove(ref);
         } finally {
@@ -348,6 +349,7 @@ final class GroupApplier implements BatchApplier {
         for (Operation operation : operations) {
             if (operation.command() instanceof ContainerCommand.AbandonFile) {
                 files.containers().abandon(ref);
+                usage.forget(ref);
             }
         }
         if (files.containers().isAbandoned(ref)) {
@@ -389,7 +391,7 @@ final class GroupApplier implements BatchApplier {
                 byte[] answer = CommandCodec.encode(new Outcome.Unknown(String.valueOf(e.getMessage())));
                 return operations.stream().map(_ -> answer).toList();
             }
-            return refuse(operations, new Refusal.Damaged(String.valueOf(e.getMessage())));
+            return refuse(operations, new Refusal.Damaged(files.containers().clientMessage(ref, e)));
         }
     }
 

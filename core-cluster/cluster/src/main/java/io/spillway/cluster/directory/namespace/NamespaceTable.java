@@ -91,8 +91,10 @@ final class NamespaceTable {
         if (others.size() >= Namespaces.MAX) {
             return refused("a cluster has at most " + Namespaces.MAX + " namespaces; remove one, or use accounts");
         }
-        if (others.stream().flatMap(other -> other.domain().stream()).anyMatch(namespace::overlaps)) {
-            return refused("its domain overlaps that of another namespace; choose another");
+        for (Namespace other : others) {
+            if (other.domain().filter(namespace::overlaps).isPresent()) {
+                return refused("its domain overlaps that of namespace " + other.name() + "; choose another");
+            }
         }
         return write(file, SETTINGS + namespace.name(), Optional.of(namespace));
     }

@@ -29,7 +29,7 @@ final class Prefetcher implements AutoCloseable {
         this.connect = connect;
     }
 
-    /** Runs the queries while the work lasts, and drops the rest. No read transaction outlives the call, so none blocks a checkpoint. */
+    /** Runs the queries while the work lasts, and drops the rest. No read transaction outlives the call, so none blocks the flusher's checkpoint. */
     <T> T during(List<Consumer<Database>> queries, Supplier<T> work) {
         Queue<Consumer<Database>> pending = new ConcurrentLinkedQueue<>(queries);
         List<CompletableFuture<Void>> workers = new ArrayList<>();

@@ -100,9 +100,9 @@ public record GroupMap(List<Node> nodes, List<Group> groups) {
     /** @throws IllegalArgumentException if there is none */
     public Group group(int id) {
         if (id < 0 || id >= groups.size()) {
-            throw new IllegalArgumentException("there is no group " + id + (groups.size() > 1
-                    ? "; \"spillway cluster groups\" lists them"
-                    : "; a cluster gets more groups when it has more than three nodes"));
+            throw new IllegalArgumentException(groups.size() > 1
+                    ? "there is no group " + id + "; \"spillway cluster groups\" lists them"
+                    : "all buckets are in the root group; a cluster gets more groups when it has more than three nodes");
         }
         return groups.get(id);
     }

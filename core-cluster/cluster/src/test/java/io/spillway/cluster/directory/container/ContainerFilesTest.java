@@ -23,10 +23,12 @@ import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.engine.Writes;
 import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 class ContainerFilesTest {
     private static final ContainerRef FIRST = new ContainerRef("0".repeat(64));
@@ -39,6 +41,16 @@ class ContainerFilesTest {
         files.create(new ContainerCommand.CreateFile(ref, AccountName.DEFAULT, new ContainerName("bucket"),
                 new ClusterId(new UUID(0, 0)), false, false), LogPosition.START, 0);
         return ref;
+    }
+
+    @Test
+    void onlyTheAlarmNamesThePathOfALostFile() {
+        try (var files = new ContainerFiles(folder, 8, InstantSource.system())) {
+            var lost = catchThrowableOfType(DamagedFileException.class, () -> files.use(FIRST, ContainerFile::work));
+            assertThat(files.clientMessage(FIRST, lost)).contains("is missing", "spillway salvage")
+                    .doesNotContain(folder.toString());
+            assertThat(files.damages().get(FIRST).message()).contains(folder.toString(), "spillway salvage");
+        }
     }
 
     @Test

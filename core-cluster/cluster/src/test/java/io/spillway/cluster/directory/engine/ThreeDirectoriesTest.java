@@ -10,6 +10,7 @@ import java.security.cert.Certificate;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -161,6 +163,34 @@ class ThreeDirectoriesTest {
             founded.set(true);
         }
         client.join();
+    }
+
+    @Test
+    void whatADeposedLeaderCountedIsCountedAgain() throws Exception {
+        three(MUCH);
+        Node old = nodes.leader();
+        old.engine().propose(new Writes(new Random(1)).inline(bucket(old, "counted"), "key", 100)).applied();
+        DirectoryRouter router = old.engine().router();
+        new DirectoryUsage(router).countForQuotas(10, _ -> {
+            while (router.root().leads()) {
+                router.root().replica().orElseThrow().handOver();
+            }
+            return Map.of(Limit.BYTES, 1000L);
+        });
+        DirectoryEngine successor = nodes.leader().engine();
+        assertThat(successor.countUsage(10)).isOne();
+        assertThat(successor.countUsage(10)).isZero();
+        assertThat(successor.holdings(ACCOUNT)).containsEntry(Limit.BYTES, 100L);
+    }
+
+    @Test
+    void aNodeThatIsElectedWhileItWaitsForALeaderCreatesTheBucketItself() throws Exception {
+        nodes = new NodesTogether(folder, MUCH);
+        a = nodes.found("a");
+        nodes.found(a);
+        a.close();
+        a.open();
+        assertThat(a.engine().findContainer(bucket(a, "early"))).isPresent();
     }
 
     /** Its certificate was there, and its log still that of one node. */
