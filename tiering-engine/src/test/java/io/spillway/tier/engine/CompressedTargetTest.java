@@ -318,9 +318,10 @@ class CompressedTargetTest extends EngineScenario {
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
         node.workUntil(asked::get);
-        faults.none();
         damageLocalChunks();
         assertThatThrownBy(() -> node.read("large")).isInstanceOf(Exception.class);
+        // From here on a retry can commit the move, and reads fall back to the target.
+        faults.none();
         node.clock().advance(Duration.ofMinutes(10));
 
         assertThat(node.settle(now())).isTrue();
