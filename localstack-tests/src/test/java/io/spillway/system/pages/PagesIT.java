@@ -161,9 +161,13 @@ class PagesIT {
     @Test
     @Order(2)
     void aTokenLogsInAgainAfterLeaving() throws Exception {
-        // The editor may still be asking for something, which would be refused then.
-        page.navigate(appliance.admin().toString());
-        page.getByText("Log out").click();
+        // The overview refreshes itself. After the logout that gets a 401, which the browser logs as an error.
+        console.go("/settings/configuration");
+        try (Page overview = page.context().newPage()) {
+            overview.navigate(appliance.admin().toString());
+            overview.waitForResponse(response -> response.status() == 401, () -> page.getByText("Log out").click());
+            overview.waitForURL("**/login");
+        }
         page.waitForURL("**/login");
         page.locator("input[name=token]").fill(Files.readString(folder.resolve("data/admin-token")).strip());
         page.locator("main button, form button").first().click();
