@@ -14,6 +14,7 @@ import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.ContainerCommand.CorrectUsage;
 import io.spillway.cluster.directory.ContainerCommand.LimitContainer;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.LimitAccount;
@@ -74,6 +75,9 @@ public final class Quotas {
             Usage missing = entry.isPresent() ? directory.recount(entry.get().ref()) : Usage.NONE;
             if (!missing.equals(Usage.NONE)) {
                 wrong.add(new BucketUsage(bucket.account(), bucket.bucket(), missing));
+            } else if (entry.isPresent() && !directory.usage(entry.get().ref()).equals(bucket.usage())) {
+                // The account's copy lags, or is a deposed leader's. An empty correction has it published again.
+                Outcome.Applied _ = directory.propose(new CorrectUsage(entry.get().ref(), Usage.NONE)).applied();
             }
         }
         return wrong;

@@ -229,6 +229,21 @@ class AccountsTest {
                 new BucketUsage(ACCOUNT, new ContainerName("bucket"), new Usage(1, 0, 0, 0)));
     }
 
+    @Test
+    void aRecountReplacesAStaleCountOfABucketThatIsRight() throws Exception {
+        ContainerRef ref = ((Outcome.Created) directory.createContainer(ACCOUNT, new ContainerName("bucket"),
+                Optional.empty())).container().ref();
+        put(ref, "a");
+        assertThat(directory.countUsage(10)).isEqualTo(1);
+        directory.propose(new CountUsage(List.of(new Count(ref, ACCOUNT, Usage.NONE))));
+        assertThat(directory.countUsage(10)).as("nothing else corrects it").isZero();
+
+        assertThat(new Quotas(directory).recount()).isEmpty();
+
+        assertThat(directory.countUsage(10)).isEqualTo(1);
+        assertThat(directory.usage(ACCOUNT)).contains(new AccountUsage(ACCOUNT, 1, new Usage(1, 0, 0, 0)));
+    }
+
     private void put(ContainerRef ref, String key) {
         VersionId version = VersionId.next(1_700_000_000_000L, random);
         directory.propose(new BeginWrite(ref, WriteId.of(version), new ObjectKey(key)));
