@@ -98,8 +98,12 @@ final class SalvageCommand implements Callable<Integer> {
     private static String text(SalvageAnswer salvage) {
         String head = "bucket " + salvage.bucket() + (salvage.into() == null ? "" : " into " + salvage.into()) + ": "
                 + progress(salvage);
-        return Stream
-                .of(List.of(head), salvage.findings(), salvage.unknown(), List.of("Full report: " + salvage.report()))
+        List<String> next = salvage.state().equals("done")
+                ? List.of("Check bucket %s, then run: spillway salvage %s --discard".formatted(salvage.into(),
+                        salvage.bucket()))
+                : List.of();
+        return Stream.of(List.of(head), salvage.findings(), salvage.unknown(),
+                List.of("Full report: " + salvage.report()), next)
                 .flatMap(List::stream).collect(Collectors.joining("\n", "", "\n"));
     }
 }

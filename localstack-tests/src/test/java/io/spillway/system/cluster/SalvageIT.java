@@ -88,6 +88,7 @@ class SalvageIT {
             await(nodes, "done, 3 restored, 2 rebuilt, 1 doubtful, 150 missing", "salvage", "photos");
             assertThat(nodes.chunks(0)).containsAll(chunks);
             await(nodes, "salvage photos --discard", "status", "--json");
+            await(nodes, "Check bucket photos-salvaged, then run: spillway salvage photos --discard", "salvage");
             await(nodes, "discarded", "salvage", "photos", "--discard", "--yes");
 
             assertThat(nodes.chunks(0)).doesNotContainAnyElementsOf(chunks);
