@@ -53,19 +53,19 @@ final class DirectoryUsage {
     synchronized int countNext(int limit) throws ObjectStoreException {
         Map<Integer, Long> terms = ledTerms();
         try {
-            return countPage(limit);
+            return countPage(limit, terms.keySet());
         } finally {
             recountIfDeposed(terms);
         }
     }
 
-    private int countPage(int limit) throws ObjectStoreException {
+    private int countPage(int limit, Set<Integer> led) throws ObjectStoreException {
         if (!uploadsCounted && countsUploads()) {
             // An upgrade and a restore leave open uploads that were never counted.
             for (var page = router.index().withOpenUploads(Optional.empty(), limit); !page.isEmpty(); page = router
                     .index()
                     .withOpenUploads(Optional.of(page.getLast()), limit)) {
-                int _ = count(page);
+                int _ = count(page, led);
             }
             uploadsCounted = true;
         }
@@ -74,7 +74,7 @@ final class DirectoryUsage {
             publishRecent();
         }
         cursor = page.size() < limit ? Optional.empty() : Optional.of(page.getLast());
-        int counted = count(page);
+        int counted = count(page, led);
         return cursor.isPresent() ? limit : counted;
     }
 
@@ -100,7 +100,7 @@ final class DirectoryUsage {
                 if (!needed.isEmpty() && page.size() == limit) {
                     publishRecent();
                 }
-                int _ = count(needed);
+                int _ = count(needed, terms.keySet());
             } finally {
                 recountIfDeposed(terms);
             }
@@ -158,10 +158,14 @@ final class DirectoryUsage {
         return router.level().isAtLeast(FormatLevel.V24);
     }
 
-    private int count(List<ContainerRef> buckets) throws ObjectStoreException {
+    /** Skips the buckets of groups that this node does not lead: its counts could overwrite their leader's. */
+    private int count(List<ContainerRef> buckets, Set<Integer> led) throws ObjectStoreException {
         List<NamespaceCommand.Count> counts = new ArrayList<>();
         List<ContainerCommand.NoteCount> notes = new ArrayList<>();
         for (ContainerRef bucket : buckets) {
+            if (!led.contains(router.root().home(bucket).group())) {
+                continue;
+            }
             try {
                 ContainerReads.Counted now = router.read(bucket, ContainerReads::counted);
                 counts.add(countOf(bucket, now));

@@ -212,7 +212,10 @@ class ManyGroupsTest {
         assertThat(counter.holdings(AccountName.DEFAULT)).as("without a quota").containsEntry(Limit.OBJECTS, 0L);
         counter.propose(new NamespaceCommand.LimitAccount(AccountName.DEFAULT, Limit.BYTES, Optional.of(1L))).applied();
         await("the count for a quota", () -> {
-            counter.countUsageForQuotas(2);
+            for (Node node : nodes.running()) {
+                node.engine().led().countUsageForQuotas(2);
+            }
+            counter.awaitCurrent();
             return counter.holdings(AccountName.DEFAULT).get(Limit.OBJECTS) == 1 + atMember.acknowledged.size()
                     + atStorage.acknowledged.size();
         });

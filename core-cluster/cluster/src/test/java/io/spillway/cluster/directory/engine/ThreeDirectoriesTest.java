@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.Limit;
@@ -172,12 +174,17 @@ class ThreeDirectoriesTest {
         old.engine().propose(new Writes(new Random(1)).inline(bucket(old, "counted"), "key", 100)).applied();
         DirectoryRouter router = old.engine().router();
         new DirectoryUsage(router).countForQuotas(10, _ -> {
+            long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
             while (router.root().leads()) {
-                router.root().replica().orElseThrow().handOver();
+                assertThat(deadline - System.nanoTime()).as("time left for the leadership transfer").isPositive();
+                old.engine().handOver();
+                LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
             }
             return Map.of(Limit.BYTES, 1000L);
         });
         DirectoryEngine successor = nodes.leader().engine();
+        old.engine().awaitCurrent();
+        assertThat(old.engine().countUsage(10)).as("a follower publishes nothing").isZero();
         assertThat(successor.countUsage(10)).isOne();
         assertThat(successor.countUsage(10)).isZero();
         assertThat(successor.holdings(ACCOUNT)).containsEntry(Limit.BYTES, 100L);
