@@ -11,6 +11,8 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.SalvageAnswer;
 import io.spillway.admin.call.SalvageCalls;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.salvage.SalvageStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -98,9 +100,9 @@ final class SalvageCommand implements Callable<Integer> {
     private static String text(SalvageAnswer salvage) {
         String head = "bucket " + salvage.bucket() + (salvage.into() == null ? "" : " into " + salvage.into()) + ": "
                 + progress(salvage);
-        List<String> next = salvage.state().equals("done")
-                ? List.of("Check bucket %s, then run: spillway salvage %s --discard".formatted(salvage.into(),
-                        salvage.bucket()))
+        List<String> next = salvage.state().equals("done") && salvage.into() != null
+                ? List.of(
+                        SalvageStatus.nextStep(new ContainerName(salvage.bucket()), new ContainerName(salvage.into())))
                 : List.of();
         return Stream.of(List.of(head), salvage.findings(), salvage.unknown(),
                 List.of("Full report: " + salvage.report()), next)

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 @Command(name = "usage", description = {
         "Shows usage by bucket and account. Noncurrent versions and delete markers are counted separately.",
         "Also shows how many of these bytes are stored only in targets.",
-        "--recount counts all objects again, and reports and corrects wrong totals."}, footer = {
+        "--recount counts all objects again, and reports and corrects wrong totals.",
+        "Totals that are only out of date are refreshed within about ten seconds, and are not reported."}, footer = {
                 "%nExamples:", "  spillway usage", "  spillway usage --recount"})
 final class UsageCommand implements Callable<Integer> {
     private final PrintWriter out;

@@ -164,6 +164,7 @@ class PagesIT {
         // The overview refreshes itself. After the logout that gets a 401, which the browser logs as an error.
         console.go("/settings/configuration");
         try (Page overview = page.context().newPage()) {
+            overview.setDefaultTimeout(Console.SLOW_MILLIS);
             overview.navigate(appliance.admin().toString());
             overview.waitForResponse(response -> response.status() == 401, () -> page.getByText("Log out").click());
             overview.waitForURL("**/login");

@@ -61,9 +61,14 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
         return state == State.DONE
                 ? Stream.of(Result.values()).map(result -> count(result) + " " + result.label())
                         .collect(Collectors.joining(", "))
-                        + ". Check bucket " + into.orElseThrow() + ", then run: spillway salvage " + bucket
-                        + " --discard" + (bucket.namespace().isDefault() ? "" : " --namespace " + bucket.namespace())
+                        + ". " + nextStep(bucket, into.orElseThrow())
                 : problem.orElse("it is not finished; \"spillway salvage\" shows its progress");
+    }
+
+    /** What the administrator does after a finished salvage. */
+    public static String nextStep(ContainerName lost, ContainerName into) {
+        return "Check bucket " + into + ", then run: spillway salvage " + lost + " --discard"
+                + (lost.namespace().isDefault() ? "" : " --namespace " + lost.namespace());
     }
 
     SalvageStatus in(State next, Optional<String> reason) {

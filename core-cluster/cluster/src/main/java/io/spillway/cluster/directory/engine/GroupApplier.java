@@ -388,7 +388,7 @@ final class GroupApplier implements BatchApplier {
                 held.putIfAbsent(ref, new Gap(position.index(), e instanceof DamagedRowException && !replaying));
             }
             if (elsewhere) {
-                byte[] answer = CommandCodec.encode(new Outcome.Unknown(String.valueOf(e.getMessage())));
+                byte[] answer = CommandCodec.encode(new Outcome.Unknown(files.containers().clientMessage(ref, e)));
                 return operations.stream().map(_ -> answer).toList();
             }
             return refuse(operations, new Refusal.Damaged(files.containers().clientMessage(ref, e)));
