@@ -40,6 +40,7 @@ import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.LocalTargets;
+import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.stream.ChangeReceiver;
 import io.spillway.replication.stream.ChangeSender;
@@ -497,7 +498,8 @@ class SitePairTest extends TwoSites {
         a.create(BUCKET);
         a.pairWith(b, "*");
         awaitEqual(a, b, BUCKET);
-        await("a knows that b has it", () -> a.pair().status().orElseThrow().alone().isEmpty());
+        await("a knows that b has it",
+                () -> a.pair().status().orElseThrow().buckets().getOrDefault(BUCKET, BucketProgress.BEGINS).whole());
         b.cutOff();
         await("a has noticed", () -> !problem(a).isEmpty());
         a.skip(Duration.ofMinutes(1));
