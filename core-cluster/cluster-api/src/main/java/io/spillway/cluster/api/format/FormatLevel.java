@@ -9,12 +9,14 @@ import java.util.Arrays;
 public enum FormatLevel {
     V23(23),
     /** Imports, settings documents of buckets, the index of file times, the reverse directory, and erasure coding. */
-    V24(24);
+    V24(24),
+    /** Fenced state writes, admin keys in the directory, settings at the second site, and inline objects in backups. */
+    V25(25);
 
     /** Of data and peers that name no level. */
     public static final FormatLevel BASE = V23;
     /** The highest that this release reads and writes; new installations start at it. */
-    public static final FormatLevel NEWEST = V24;
+    public static final FormatLevel NEWEST = V25;
 
     private final int number;
 

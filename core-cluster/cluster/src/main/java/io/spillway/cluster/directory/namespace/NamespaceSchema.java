@@ -75,7 +75,8 @@ final class NamespaceSchema {
                       name TEXT NOT NULL, number INTEGER NOT NULL, open INTEGER NOT NULL, value BLOB NOT NULL,
                       PRIMARY KEY (name, number)) STRICT""",
             OperationTable.SCHEMA),
-            List.of(new FileFormat.Migration(FormatLevel.V24, List.of(AccountTotals.MIGRATION))));
+            List.of(new FileFormat.Migration(FormatLevel.V24, List.of(AccountTotals.MIGRATION)),
+                    new FileFormat.Migration(FormatLevel.V25, List.of())));
 
     private NamespaceSchema() {}
 }
