@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.serde.annotation.Serdeable;
@@ -41,12 +43,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(name = "restore", description = {
-        "Rebuilds a lost appliance from the backups in one of its targets, and reports what could not be restored.",
+        "Rebuilds a lost appliance from the backups in its targets, and reports what could not be restored.",
+        "Describe one target. The restore finds the others in its backup, and takes each bucket's newest backup from any of them.",
         "For a dead node of a cluster that still has a quorum, use \"spillway cluster replace\" instead:"
                 + " a restore would stop the surviving nodes from writing to the target.",
-        "The data directory must be empty. After confirmation, the restore takes over the target, so that"
-                + " the old appliance can no longer change it.",
-        "--rehearse only reads the target, and is safe while the appliance runs. It reports what a restore"
+        "The data directory must be empty. After confirmation, the restore takes over all targets, so that"
+                + " the old appliance can no longer change them.",
+        "--rehearse only reads the targets, and is safe while the appliance runs. It reports what a restore"
                 + " would recover and how long it would take."}, footer = {"%nExamples:",
                         "  spillway restore --rehearse --from archive --type directory --path /mnt/archive \\",
                         "      --data /tmp/rehearsal",
@@ -69,6 +72,12 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(names = "--recovery-key", paramLabel = "FILE", description = "A file with the recovery key, which is required for encrypted backups.")
     private Optional<Path> recoveryKey = Optional.empty();
+
+    @Option(names = "--former-recovery-key", paramLabel = "FILE", description = "The recovery key of a site that owned a target before, if it differs. Repeatable.")
+    private List<Path> formerRecoveryKeys = new ArrayList<>();
+
+    @Option(names = "--former-owner", paramLabel = "CLUSTER", description = "Restore a cluster that owned the target before, to copy its buckets. Takes nothing over: the restored appliance only reads its targets.")
+    private Optional<String> formerOwner = Optional.empty();
 
     @Option(names = "--without-recovery-key", description = "Restore from an unencrypted target without the recovery key, abandoning encrypted data in other targets.")
     private boolean withoutRecoveryKey;
@@ -99,13 +108,19 @@ final class RestoreCommand implements Callable<Integer> {
         Optional<RecoveryKey> recovery = recoveryKey.isPresent()
                 ? Optional.of(RecoveryCommand.read(recoveryKey.get()))
                 : Optional.empty();
+        List<RecoveryKey> formerKeys = new ArrayList<>();
+        for (Path file : formerRecoveryKeys) {
+            formerKeys.add(RecoveryCommand.read(file));
+        }
         var configuration = options.builder().build();
         NodeConfiguration node = configuration.node();
         try (RestoreSource from = RestoreSource.open(target.described(name),
                 new TargetProviders(node.data(), node.volumes()))) {
-            if (!rehearse) {
+            if (formerOwner.isPresent()) {
+                from.selectFormerOwner(formerOwner.get());
+            } else if (!rehearse) {
                 confirmation.require("target %s belongs to cluster %s. ".formatted(name, from.cluster())
-                        + "A restore takes it over: if a node of that cluster is still running, it can no longer move"
+                        + "A restore takes it over, with the cluster's other targets: if a node of that cluster is still running, it can no longer move"
                         + " objects there or make backups. To look first, add --rehearse.");
             }
             long begun = System.nanoTime();
@@ -114,7 +129,7 @@ final class RestoreCommand implements Callable<Integer> {
                     VaultConnection vault = VaultConnection.open(configuration.encryption())) {
                 restored = new NodeRestore(configuration, vault.masterKeys(), (bucket, of) -> progress.say(
                         "fetching bucket %,d of %,d".formatted(bucket, of)), Clock.systemUTC()).run(from,
-                                new NodeRestore.KeptKeys(masterKey, recovery,
+                                new NodeRestore.KeptKeys(masterKey, recovery, formerKeys,
                                         withoutRecoveryKey ? Missing.ACCEPTED : Missing.REFUSED,
                                         trustPlainBackups ? PlainBackups.TRUSTED : PlainBackups.REFUSED),
                                 rehearse ? NodeRestore.Purpose.REHEARSAL : NodeRestore.Purpose.NODE);
@@ -132,24 +147,30 @@ final class RestoreCommand implements Callable<Integer> {
                 restored.report().owner().epoch(), restored.report().newest(),
                 rebuilt.containers().stream()
                         .map(container -> new RestoreAnswer.Bucket(container.name().value(),
-                                container.account().value(), container.objects(), container.bytes()))
+                                container.account().value(), container.objects(), container.bytes(), container.target(),
+                                container.asOf()))
                         .toList(),
                 rebuilt.totals().objects(), rebuilt.totals().bytes(), rebuilt.totals().lost(),
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,
-                problems.isEmpty(), rehearse, seconds);
+                problems.isEmpty(), rehearse, seconds, List.copyOf(restored.report().reach().fenced().keySet()),
+                RestoreProblems.notes(restored.report()));
     }
 
     private String text(RestoreAnswer restored, Path data) {
-        TextTable buckets = new TextTable("BUCKET", "ACCOUNT", "OBJECTS", "BYTES");
+        TextTable buckets = new TextTable("BUCKET", "ACCOUNT", "OBJECTS", "BYTES", "FROM", "AS OF");
         restored.buckets().forEach(bucket -> buckets.add(bucket.name(), bucket.account(), bucket.objects(),
-                new DataSize(bucket.bytes())));
+                new DataSize(bucket.bytes()), bucket.target(), bucket.asOf().truncatedTo(ChronoUnit.SECONDS)));
         StringBuilder text = new StringBuilder();
         text.append((restored.rehearsal()
-                ? "a restore from target %s would recover the following, as of %s:%n%n".formatted(restored.target(),
-                        restored.newestCopy())
-                : "restored from target %s, as of %s, into %s%n%n".formatted(restored.target(), restored.newestCopy(),
+                ? "a restore from target %s would recover the following:%n%n".formatted(restored.target())
+                : "restored from target %s into %s%n%n".formatted(restored.target(),
                         data)));
         text.append(buckets);
+        if (!restored.fencedTargets().isEmpty()) {
+            text.append(restored.rehearsal() ? "it would take over: " : "taken over: ")
+                    .append(String.join(", ", restored.fencedTargets())).append('\n');
+        }
+        restored.notes().forEach(note -> text.append("note: ").append(note).append('\n'));
         restored.problems().forEach(problem -> text
                 .append(restored.rehearsal() ? "it would not bring: " : "not brought: ").append(problem).append('\n'));
         text.append(restored.rehearsal()
@@ -169,11 +190,12 @@ final class RestoreCommand implements Callable<Integer> {
     @Serdeable
     record RestoreAnswer(String cluster, String node, String target, long ownerEpoch, Instant newestCopy,
             List<Bucket> buckets, long objects, long bytes, long lostObjects, long lostBytes, @Nullable String lostList,
-            List<String> problems, boolean complete, boolean rehearsal, long seconds) {
+            List<String> problems, boolean complete, boolean rehearsal, long seconds, List<String> fencedTargets,
+            List<String> notes) {
 
-        /** A bucket that is there again. */
+        /** A bucket that is there again, as of its backup in {@code target}. */
         @Serdeable
-        record Bucket(String name, String account, long objects, long bytes) {}
+        record Bucket(String name, String account, long objects, long bytes, String target, Instant asOf) {}
     }
 
     /** Says, a sentence each, what a restore could not bring and what an operator can do about it. */
@@ -197,7 +219,10 @@ final class RestoreCommand implements Callable<Integer> {
                         .formatted(rebuilt.totals().abortedUploads()));
             }
             report.unusable().forEach(copy -> problems
-                    .add("copy " + copy.key() + " cannot be used: " + copy.reason()));
+                    .add("copy " + copy.key() + " in target " + copy.target() + " cannot be used: " + copy.reason()
+                            + (copy.key().startsWith(report.cluster() + "/")
+                                    ? ""
+                                    : "; it is a former owner's, and may need --former-recovery-key FILE")));
             report.notBrought().forEach(container -> problems.add(
                     "bucket " + container + ", of which no copy can be used; they are left in the target"));
             if (report.namespace().isEmpty()) {
@@ -205,7 +230,8 @@ final class RestoreCommand implements Callable<Integer> {
                         "the namespace, of which there is no good copy; buckets are listed by their own files, and their"
                                 + " storage policies, accounts without objects, access keys, targets and policies are gone");
             }
-            rebuilt.findings().stream().filter(finding -> !(finding instanceof Finding.Removed))
+            rebuilt.findings().stream()
+                    .filter(finding -> !(finding instanceof Finding.Removed) && !(finding instanceof Finding.Inherited))
                     .map(RestoreProblems::sentence).forEach(problems::add);
             if (!rebuilt.dropped().accessKeys().isEmpty()) {
                 problems.add(
@@ -213,8 +239,37 @@ final class RestoreCommand implements Callable<Integer> {
                                 .formatted(Plural.count(rebuilt.dropped().accessKeys().size(), "access key"))
                                 + " create --account NAME");
             }
+            List<String> uncertain = inherited(report).filter(bucket -> !bucket.certain())
+                    .map(bucket -> bucket.name().value()).toList();
+            if (!uncertain.isEmpty()) {
+                problems.add(
+                        "a former owner's list of buckets, which may need --former-recovery-key FILE; these were restored,"
+                                + " although it may have deleted them: " + String.join(", ", uncertain));
+            }
+            report.reach().unread().forEach((target, reason) -> problems.add("any newer backups in target " + target
+                    + ", which was neither read nor fenced: " + reason
+                    + ". Restore again when it can be read, or give those backups up: spillway target take-over "
+                    + target));
+            report.reach().lost()
+                    .forEach((target, owner) -> problems
+                            .add("what cluster " + owner + " has written since it took over target " + target
+                                    + "; to restore that cluster, use --from " + target));
             targets(restored, problems);
             return problems;
+        }
+
+        private static Stream<Finding.Inherited> inherited(RestoreReport report) {
+            return report.rebuilt().findings().stream().filter(Finding.Inherited.class::isInstance)
+                    .map(Finding.Inherited.class::cast);
+        }
+
+        /** What is worth knowing, and no loss. */
+        static List<String> notes(RestoreReport report) {
+            return Stream.concat(inherited(report).map(RestoreProblems::sentence), report.reach().formerOwners()
+                    .stream()
+                    .map(owner -> "to read the buckets as a former owner left them, restore with --former-owner "
+                            + owner))
+                    .toList();
         }
 
         private static void targets(NodeRestore.Restored restored, List<String> problems) {
@@ -235,6 +290,12 @@ final class RestoreCommand implements Callable<Integer> {
 
         private static String sentence(Finding finding) {
             return switch (finding) {
+                case Finding.Inherited(var account, var name, var owner, var _) ->
+                    "bucket " + name + " of account " + account + " comes from the former owner " + owner
+                            + "; review its permissions and lifecycle rules";
+                case Finding.NameTaken(var account, var name, var owner) ->
+                    "the former owner's bucket " + name + " of account " + account
+                            + ", whose name another bucket has now; to read it, restore with --former-owner " + owner;
                 case Finding.WithoutFile(var _, var account, var name) -> "bucket " + name + " of account " + account
                         + ", of which there is no copy; it answers 503 and holds its name";
                 case Finding.WithoutRow(var _, var account, var name) -> "the settings of bucket " + name

@@ -98,7 +98,7 @@ final class TargetAuditCommand implements Callable<Integer> {
                     Paragraph.of(Plural.count(audit.repaired(), "object", "was", "were")
                             + " missing or altered in one target of a pair, and repaired from the other"));
         }
-        stray(text, audit.unowned(), "once written by Spillway, and needed by nothing here");
+        stray(text, audit.unowned(), "once written by Spillway, unknown here, and perhaps an only copy");
         stray(text, audit.foreign(), "not written by Spillway");
         stray(text, audit.locked(), "locked there for longer than tier.erase-within");
         stray(text, audit.refused(), "deleted here, and not removed by the target");

@@ -310,7 +310,9 @@ final class TargetCommand {
                     + " what it has moved there since is unknown here.");
             answer.print(out, client, TargetCalls.takeOver(name),
                     taken -> "target %s belongs to %s; a backup of everything has begun%n".formatted(taken.name(),
-                            taken.owner()));
+                            taken.owner())
+                            + taken.details().stream().filter(line -> line.startsWith("warning: ")).map(Paragraph::of)
+                                    .collect(Collectors.joining()));
         }
         return ExitCode.DONE;
     }
@@ -329,14 +331,14 @@ final class TargetCommand {
                 TargetGarbage left = client.call(TargetCalls.garbage(name));
                 confirmation.require(
                         ("%,d deleted objects, %s, wait in target %s for their removal. Spillway will forget"
-                                + " them. If the target is still there, they stay, and may still be charged; then delete them yourself.")
+                                + " them. If the target is still there, they stay, and may still be charged.")
                                 .formatted(left.objects(), new DataSize(left.bytes()), name));
             }
             client.execute(TargetCalls.remove(name, lost));
             out.print(Paragraph.of("target " + name + " is removed. " + (lost
-                    ? "If it is still there and no other node uses it, delete its folder \"keys\": the current"
-                            + " recovery key opens those keys, also after \"account shred\"."
-                    : "Its backups are still there; delete them if you wish.")));
+                    ? "If it is still there, the current recovery key opens the keys in it, also after \"account shred\"."
+                            + " To withdraw them, add it again and remove it without --lost."
+                    : "Its backups are still there.")));
             out.flush();
         }
         return ExitCode.DONE;

@@ -56,6 +56,7 @@ import io.spillway.tiering.keys.RecoveredKeys;
 import io.spillway.tiering.keys.RecoveryKey;
 import io.spillway.tiering.status.LostObjectList;
 import io.spillway.tiering.target.RestoreSource;
+import io.spillway.tiering.target.RestoreTargets;
 
 /**
  * Makes the data directory of a lost node anew. It is complete when its identity is written, which comes last; one that
@@ -106,10 +107,11 @@ public final class NodeRestore {
      *
      * @param masterKey a copy of the file
      * @param recoveryKey without which encrypted backups and objects cannot be read
-     * @param missing whether the restore may go on without it
+     * @param formerKeys recovery keys of the targets' former owners
+     * @param missing whether the restore may go on without the recovery key
      * @param plain what becomes of plain backups in a target that should have none
      */
-    public record KeptKeys(Optional<Path> masterKey, Optional<RecoveryKey> recoveryKey,
+    public record KeptKeys(Optional<Path> masterKey, Optional<RecoveryKey> recoveryKey, List<RecoveryKey> formerKeys,
             RecoveredKeys.Missing missing, PlainBackups plain) {}
 
     /** Restores from a target. */
@@ -128,12 +130,18 @@ public final class NodeRestore {
                     ? take(masterKey.get(), data.resolve(NodeFolders.MASTER_KEY))
                     : new Secrets.Dropped();
             // A new key may need Vault, which must fail before the target is taken over.
-            MasterKey _ = MasterKey.load(data.resolve(NodeFolders.MASTER_KEY), true, masterKeys, random);
+            MasterKey master = MasterKey.load(data.resolve(NodeFolders.MASTER_KEY), true, masterKeys, random);
             PlainBackups plain = kept.recoveryKey().isEmpty() || keys.isKnownToBePlain()
                     ? PlainBackups.TRUSTED
                     : kept.plain();
-            Restore restore = new Restore(from.target(), from.ownership(), data.resolve(SCRATCH), plain, progress);
-            Restored restored = restore(restore, data, identity, from, keys, volumes, secrets, purpose);
+            List<RecoveryKey> recovery = Stream
+                    .concat(kept.recoveryKey().or(keys::key).map(List::of)
+                            .orElseGet(() -> RecoveryKey.derivedFrom(master)).stream(), kept.formerKeys().stream())
+                    .toList();
+            Restored restored;
+            try (var targets = new RestoreTargets(from, keys, master, recovery, plain, kept.plain())) {
+                restored = restore(data, identity, from, targets, volumes, secrets, purpose);
+            }
             switch (purpose) {
                 case NODE -> {
                     // Last, since what is written on disks elsewhere outlives a restore that is refused.
@@ -177,21 +185,26 @@ public final class NodeRestore {
         return from.unlock(kept.recoveryKey(), kept.missing());
     }
 
-    private Restored restore(Restore restore, Path data, NodeIdentity identity, RestoreSource from, RecoveredKeys keys,
+    private Restored restore(Path data, NodeIdentity identity, RestoreSource from, RestoreTargets targets,
             List<VolumeIdentity> volumes, Secrets secrets, Purpose purpose)
             throws IOException, CloudException, RestoreException, StartException {
         Set<VolumeId> atHand = new HashSet<>();
         volumes.forEach(volume -> atHand.add(volume.volume()));
         var graces = new Graces(configuration.tier().garbageGrace());
         var settings = new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), atHand, graces, secrets);
-        var rebuilder = new MigratingRebuild(DirectoryRebuilder.begin(settings, clock), identity.cluster(), clock);
+        DirectoryRebuilder files = DirectoryRebuilder.begin(settings, clock);
+        var rebuilder = new MigratingRebuild(files, identity.cluster(), clock);
+        var restore = new Restore(targets.named(), () -> targets.openers(files.targets()), data.resolve(SCRATCH),
+                progress);
         try (LostObjectList lost = new LostObjectList(data.resolve(LostObjectList.NAME))) {
-            RestoreReport report = switch (purpose) {
-                case NODE -> restore.run(rebuilder, lost);
-                case REHEARSAL -> restore.rehearse(rebuilder, lost);
-            };
+            RestoreReport report = from.formerOwner().isPresent()
+                    ? restore.ofFormerOwner(identity.cluster(), rebuilder, lost)
+                    : switch (purpose) {
+                        case NODE -> restore.run(rebuilder, lost);
+                        case REHEARSAL -> restore.rehearse(rebuilder, lost);
+                    };
             lost.flush();
-            List<Rebuilt.Target> missing = register(data, report, from, keys);
+            List<Rebuilt.Target> missing = register(data, report, from, targets);
             return new Restored(identity, from.target().name(), report, missing, lost.file());
         }
     }
@@ -215,8 +228,7 @@ public final class NodeRestore {
     }
 
     /** Records the target with the epoch of its new claim. Answers which others the node has no record of. */
-    private List<Rebuilt.Target> register(Path data, RestoreReport report, RestoreSource from,
-            RecoveredKeys keys)
+    private List<Rebuilt.Target> register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets)
             throws IOException, StartException {
         try (DirectoryEngine engine = DirectoryEngine.open(DirectorySettings.in(data.resolve(NodeFolders.DIRECTORY)),
                 clock, random)) {
@@ -227,7 +239,8 @@ public final class NodeRestore {
             records.put(from.record(report.owner(), records.find(name).map(TargetRecord::settings)
                     .orElse(report.rebuilt().dropped().targets().getOrDefault(name, Map.of())),
                     engine.levels().current()));
-            AccountKeys.open(data, master, random, clock).take(keys);
+            targets.register(records, report.reach());
+            AccountKeys.open(data, master, random, clock).take(targets.keys());
             new RestoreLosses(engine.texts(), data.resolve(NodeFolders.DIRECTORY)).publish();
             return each(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList();

@@ -62,6 +62,11 @@ public final class MigratingRebuild implements DirectoryRebuild {
     }
 
     @Override
+    public FormerOwner formerOwner(ClusterId cluster) {
+        return rebuild.formerOwner(cluster);
+    }
+
+    @Override
     public void merge(Path full, Path increment) throws UnusableCopyException, IOException {
         rebuild.merge(full, increment);
     }

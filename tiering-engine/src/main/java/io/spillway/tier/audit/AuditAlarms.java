@@ -5,18 +5,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
+import io.spillway.tier.backup.ClusterFolders;
 
 /** One alarm for each cause and target, however many objects it concerns. */
 final class AuditAlarms {
     private final AlarmBook book;
+    private final ClusterId cluster;
     /** What was told of each subject, so that it is told again only when it has changed. */
     private final Map<String, String> told = new HashMap<>();
 
-    AuditAlarms(AlarmBook book) {
+    AuditAlarms(AlarmBook book, ClusterId cluster) {
+        this.cluster = cluster;
         this.book = book;
     }
 
@@ -41,11 +46,19 @@ final class AuditAlarms {
                         + " there, and you pay for it. Lift the locks, or raise tier.erase-within; then run: spillway target audit "
                         + target));
         tell("objects of nobody in target " + target, counted(report, Figure.UNOWNED,
-                "nothing here refers to %s that Spillway once wrote, such as %s. A restore from an old backup leaves such."
-                        + " Spillway does not remove them; delete them there if no other node needs them, and"
-                        + " spillway lost names nothing"));
+                "nothing here refers to %s that Spillway once wrote, such as %s. They may be the only copy of data"
+                        + " that a restore or a failover left behind, so Spillway keeps them. "
+                        + howToRead(target, report)));
         tell("objects of others in target " + target, counted(report, Figure.FOREIGN,
                 "another program has put %s there, such as %s. Spillway leaves them alone; give it a prefix of its own"));
+    }
+
+    private String howToRead(String target, AuditReport report) {
+        return Optional.ofNullable(report.examples().get(Figure.UNOWNED)).map(CloudKey::new).flatMap(ClusterFolders::of)
+                .filter(writer -> !writer.equals(cluster))
+                .map(former -> "To read the former owner's buckets: spillway restore --from " + target
+                        + " --former-owner " + former)
+                .orElse("To see what they hold, follow \"Orphans\" in the recovery manual");
     }
 
     /** @param why an audit cannot get through; empty if it can */

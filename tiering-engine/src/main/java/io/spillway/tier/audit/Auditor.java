@@ -55,7 +55,7 @@ public final class Auditor {
         this.ports = ports;
         this.settings = settings;
         this.longestUpload = longestUpload;
-        this.alarms = new AuditAlarms(ports.alarms());
+        this.alarms = new AuditAlarms(ports.alarms(), ports.cluster());
     }
 
     /** Until something may be due, or somebody asks. */

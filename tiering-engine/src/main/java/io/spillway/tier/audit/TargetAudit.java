@@ -36,6 +36,7 @@ import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.References.Reference;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
+import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
@@ -355,8 +356,10 @@ final class TargetAudit {
     private boolean isOurs(CloudKey key) throws ObjectStoreException {
         String name = key.value();
         return name.startsWith(TargetOwnership.MARKER.value()) || name.startsWith(PROBES)
-                || name.startsWith(ports.cluster() + KEYS)
-                || name.startsWith(BackupKeys.namespaceFolder(ports.cluster()))
+                || ClusterFolders.of(key)
+                        .filter(cluster -> name.startsWith(cluster + KEYS)
+                                || name.startsWith(BackupKeys.namespaceFolder(cluster)))
+                        .isPresent()
                 || isBackup(key);
     }
 

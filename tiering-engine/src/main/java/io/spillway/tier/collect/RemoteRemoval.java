@@ -88,7 +88,7 @@ final class RemoteRemoval {
             delete(NativeName.is(exact.key()) ? withTwins(exact) : List.of(exact));
         } catch (CloudException.PreconditionFailed e) {
             throw new CloudException.Refused("object " + remote.key() + " is not removed",
-                    "another program has written a different object under its key; remove that one by hand", e);
+                    "another program has written a different object under its key; move that one elsewhere", e);
         }
         return true;
     }

@@ -166,9 +166,16 @@ public final class DecryptingReader {
 
     /** A backup is good, and nobody here can read it; an older one that can be read does not stand for it. */
     public static final class MissingKeyException extends IOException {
-        MissingKeyException(CloudKey name) {
+        private final boolean shredded;
+
+        MissingKeyException(CloudKey name, boolean shredded) {
             super("\"" + name
                     + "\" is encrypted with a key that was destroyed, or that the recovery key does not open");
+            this.shredded = shredded;
+        }
+
+        public boolean isShredded() {
+            return shredded;
         }
     }
 
@@ -189,7 +196,9 @@ public final class DecryptingReader {
             }
             DataKey wrapped = header.get().key();
             EncryptedObject object = new EncryptedObject(name,
-                    keys.find(wrapped.id()).orElseThrow(() -> new MissingKeyException(name)).unwrap(wrapped, name));
+                    keys.find(wrapped.id())
+                            .orElseThrow(() -> new MissingKeyException(name, keys.isDestroyed(wrapped.id())))
+                            .unwrap(wrapped, name));
             front = Arrays.copyOf(front, header.get().front());
             int _ = in.readNBytes(front, EncryptedObject.HEADER_BYTES, front.length - EncryptedObject.HEADER_BYTES);
             long length = Files.size(file);

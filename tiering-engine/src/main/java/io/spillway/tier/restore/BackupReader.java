@@ -65,22 +65,39 @@ public final class BackupReader {
     public Optional<StoredBackups.Entry> first(List<StoredBackups.Entry> copies, Taker taker)
             throws RestoreException, CloudException, IOException {
         for (StoredBackups.Entry copy : copies) {
-            Path file = scratch.resolve("copy.sqlite");
-            Files.deleteIfExists(file);
-            try {
-                taker.take(file, assemble(copy, new StoredBackups(copies), file), copy.name().made());
-                return Optional.of(copy);
-            } catch (MissingKeyException e) {
-                unusable.accept(new UnusableCopy(copy.toString(), String.valueOf(e.getMessage())));
-                return Optional.empty();
-            } catch (UnusableCopyException | CloudException.Corrupt | CloudException.NotFound
-                    | CloudException.PreconditionFailed e) {
-                unusable.accept(new UnusableCopy(copy.toString(), String.valueOf(e.getMessage())));
-            } finally {
-                Files.deleteIfExists(file);
+            Result result = read(copy, copies, taker);
+            if (result != Result.DAMAGED) {
+                return Optional.of(copy).filter(_ -> result == Result.TAKEN);
             }
         }
         return Optional.empty();
+    }
+
+    enum Result {
+        TAKEN, DAMAGED,
+        /** No older copy stands in for this one. */
+        WITHOUT_KEY
+    }
+
+    /** @param copies all of the same file in this target */
+    Result read(StoredBackups.Entry copy, List<StoredBackups.Entry> copies, Taker taker)
+            throws RestoreException, CloudException, IOException {
+        Path file = scratch.resolve("copy.sqlite");
+        Files.deleteIfExists(file);
+        try {
+            taker.take(file, assemble(copy, new StoredBackups(copies), file), copy.name().made());
+            return Result.TAKEN;
+        } catch (MissingKeyException e) {
+            unusable.accept(
+                    new UnusableCopy(target.name(), copy.toString(), String.valueOf(e.getMessage()), e.isShredded()));
+            return Result.WITHOUT_KEY;
+        } catch (UnusableCopyException | CloudException.Corrupt | CloudException.NotFound
+                | CloudException.PreconditionFailed e) {
+            unusable.accept(new UnusableCopy(target.name(), copy.toString(), String.valueOf(e.getMessage()), false));
+            return Result.DAMAGED;
+        } finally {
+            Files.deleteIfExists(file);
+        }
     }
 
     private RemoteObject assemble(StoredBackups.Entry copy, StoredBackups stored, Path file)
@@ -136,7 +153,7 @@ public final class BackupReader {
                     + "\" is not encrypted, so anyone with write access to target " + target.name()
                     + " could have forged it. If encryption was off there at "
                     + copy.name().made().truncatedTo(ChronoUnit.SECONDS)
-                    + ", add --trust-plain-backups. Otherwise remove that object, and run the restore again");
+                    + ", add --trust-plain-backups. Otherwise move that object out of the target, and run the restore again");
         }
         return remote;
     }

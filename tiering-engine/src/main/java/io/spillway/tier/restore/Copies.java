@@ -22,10 +22,10 @@ import io.spillway.tier.backup.StoredBackups;
  *
  * @param containers as many as the lost node had, with one or two copies each
  */
-record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List<StoredBackups.Entry>> containers) {
+public record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List<StoredBackups.Entry>> containers) {
     private static final int PAGE = 1000;
 
-    static Copies in(CloudReader target, ClusterId cluster) throws CloudException {
+    public static Copies in(CloudReader target, ClusterId cluster) throws CloudException {
         List<StoredBackups.Entry> namespace = new ArrayList<>();
         Map<ContainerRef, List<StoredBackups.Entry>> containers = new LinkedHashMap<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);
@@ -52,7 +52,7 @@ record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List<Stored
         return new Copies(namespace, containers);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return namespace.isEmpty() && containers.isEmpty();
     }
 

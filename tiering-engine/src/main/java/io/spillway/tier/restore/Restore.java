@@ -5,9 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.owner.Owner;
@@ -18,23 +24,23 @@ import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
 import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.tier.backup.StoredBackups;
+import io.spillway.tier.restore.BackupSources.Found;
+import io.spillway.tier.restore.BackupSources.Opened;
 import io.spillway.tier.restore.RestoreReport.UnusableCopy;
 import io.spillway.tier.target.Target;
 
 /**
- * Restores the directory of a lost node from a target. Nothing in the target is changed but its owner's epoch, and that
+ * Restores the directory of a lost node from its targets. Nothing in them is changed but the owner's epoch, and that
  * only when everything is ready, just before the directory is put in its place. For one run and one thread; one that was
  * cut short is run again from the start.
  */
 public final class Restore {
-    private final Target target;
-    private final TargetOwnership ownership;
+    private final Source named;
+    private final KnownTargets known;
     private final Path scratch;
-    private final PlainBackups plain;
     private final Progress progress;
-    private final List<UnusableCopy> unusable = new ArrayList<>();
+    private final Set<UnusableCopy> unusable = new LinkedHashSet<>();
     private final List<ContainerRef> notBrought = new ArrayList<>();
-    private Instant newest = Instant.EPOCH;
 
     /**
      * What becomes of a backup that is not encrypted. Whoever may write to the target can make one, and with it give his
@@ -52,17 +58,38 @@ public final class Restore {
     }
 
     /**
-     * Prepares a restore.
+     * A target to read backups from.
      *
      * @param target under the name that pointers use for it
-     * @param ownership of the same target
+     * @param readOnly whether the lost node knew it to be another site's
+     */
+    public record Source(Target target, TargetOwnership ownership, PlainBackups plain, boolean readOnly) {}
+
+    @FunctionalInterface
+    public interface Opener {
+        Source open() throws CloudException, IOException;
+    }
+
+    /** The targets in the namespace's copy that the rebuild has taken last, by name. */
+    @FunctionalInterface
+    public interface KnownTargets {
+        Map<String, Opener> list();
+    }
+
+    private enum Mode {
+        TAKE_OVER, REHEARSAL, FORMER_OWNER
+    }
+
+    /**
+     * Prepares a restore.
+     *
+     * @param named the target that the operator has described
      * @param scratch a directory of our own, beside the one that is made
      */
-    public Restore(Target target, TargetOwnership ownership, Path scratch, PlainBackups plain, Progress progress) {
-        this.plain = plain;
+    public Restore(Source named, KnownTargets known, Path scratch, Progress progress) {
+        this.named = named;
+        this.known = known;
         this.progress = progress;
-        this.target = target;
-        this.ownership = ownership;
         this.scratch = scratch;
     }
 
@@ -70,96 +97,166 @@ public final class Restore {
      * Restores into a directory that was begun and to which nothing has been given yet.
      *
      * @throws RestoreException if there is nothing to restore, or the target has another name in the pointers
-     * @throws CloudException if the target fails; an older copy is never taken because a newer one cannot be read now
+     * @throws CloudException if the named target fails
      */
     public RestoreReport run(DirectoryRebuild rebuild, LostObjects lost)
             throws RestoreException, CloudException, IOException {
-        return run(rebuild, lost, this::takeOver);
+        return run(rebuild, lost, Optional.empty(), Mode.TAKE_OVER);
     }
 
     /**
-     * Does the same, but that the target stays with whoever has it, and is only read.
+     * Restores without fencing: the targets are only read.
      *
-     * @throws RestoreException also if its owner has made new backups meanwhile and removed some that were to be read
+     * @throws RestoreException also if their owner has made new backups meanwhile and removed some that were to be read
      */
     public RestoreReport rehearse(DirectoryRebuild rebuild, LostObjects lost)
             throws RestoreException, CloudException, IOException {
-        return run(rebuild, lost, (former, copies) -> {
-            if (!unusable.isEmpty() && !Copies.in(target.store(), new ClusterId(former.cluster())).equals(copies)) {
-                throw new RestoreException("the node that owns target " + target.name()
-                        + " made new backups while they were read; run the rehearsal again");
-            }
-            return former;
-        });
+        return run(rebuild, lost, Optional.empty(), Mode.REHEARSAL);
     }
 
-    /** Says whose the target is when all is ready, and before the directory is put in its place. */
-    @FunctionalInterface
-    private interface Claim {
-        Owner owner(Owner former, Copies copies) throws RestoreException, CloudException, IOException;
+    /** Restores a cluster that owned the named target before. The targets are only read. */
+    public RestoreReport ofFormerOwner(ClusterId cluster, DirectoryRebuild rebuild, LostObjects lost)
+            throws RestoreException, CloudException, IOException {
+        return run(rebuild, lost, Optional.of(cluster), Mode.FORMER_OWNER);
     }
 
-    private Owner takeOver(Owner former, Copies copies) throws RestoreException, CloudException, IOException {
-        Owner owner = ownership.takeOver(former.cluster());
-        if (!Copies.in(target.store(), new ClusterId(former.cluster())).equals(copies)) {
-            throw new RestoreException(
-                    "the backups in target " + target.name() + " changed while they were read, so the"
-                            + " lost node was still at work; it is shut out now: run the restore again");
-        }
-        return owner;
-    }
-
-    private RestoreReport run(DirectoryRebuild rebuild, LostObjects lost, Claim claim)
+    private RestoreReport run(DirectoryRebuild rebuild, LostObjects lost, Optional<ClusterId> wanted, Mode mode)
             throws RestoreException, CloudException, IOException {
         try {
-            return restore(rebuild, lost, claim);
+            Owner owner = named.ownership().owner().orElseThrow(() -> new RestoreException("target "
+                    + named.target().name()
+                    + " belongs to no cluster, so no node has left backups there; see that bucket, folder and prefix are"
+                    + " those of the lost node"));
+            return restore(rebuild, lost, owner, wanted.orElse(new ClusterId(owner.cluster())), mode);
         } catch (RestoreException e) {
             rebuild.discard();
             throw e;
         }
     }
 
-    private RestoreReport restore(DirectoryRebuild rebuild, LostObjects lost, Claim claim)
+    private RestoreReport restore(DirectoryRebuild rebuild, LostObjects lost, Owner owner, ClusterId cluster, Mode mode)
             throws RestoreException, CloudException, IOException {
-        Owner former = ownership.owner().orElseThrow(() -> new RestoreException("target " + target.name()
-                + " belongs to no cluster, so no node has left backups there; see that bucket, folder and prefix are"
-                + " those of the lost node"));
-        ClusterId cluster = new ClusterId(former.cluster());
-        Copies copies = Copies.in(target.store(), cluster);
-        if (copies.isEmpty()) {
-            throw new RestoreException("target " + target.name() + " belongs to cluster " + cluster
+        String name = named.target().name();
+        var sources = new BackupSources(name, scratch, rebuild::merge);
+        sources.add(named, owner, cluster);
+        if (sources.all().getFirst().copies().isEmpty()) {
+            throw new RestoreException("target " + name + " belongs to cluster " + cluster
                     + " and holds no backup of it; a backup is made by the first release, or by spillway backup");
         }
         Files.createDirectories(scratch);
-        var reader = new BackupReader(target, scratch, plain, rebuild::merge, unusable::add);
-        Optional<StoredBackups.Entry> namespace = reader.first(copies.namespace(),
-                (file, _, _) -> rebuild.takeNamespace(file));
-        namespace.ifPresent(this::noteTime);
-        int fetched = 0;
-        for (Map.Entry<ContainerRef, List<StoredBackups.Entry>> container : copies.containers().entrySet()) {
-            progress.fetching(++fetched, copies.containers().size());
-            Optional<StoredBackups.Entry> taken = reader.first(container.getValue(),
-                    (file, backup, made) -> rebuild.takeContainer(container.getKey(), file, backup, made));
-            taken.ifPresent(this::noteTime);
-            if (taken.isEmpty()) {
-                notBrought.add(container.getKey());
-            }
+        Optional<StoredBackups.Entry> namespace = takeNamespace(sources, cluster, rebuild);
+        takeContainers(sources, cluster, rebuild);
+        List<ClusterId> formerOwners = mode == Mode.FORMER_OWNER ? List.of() : sources.formerOwners(cluster);
+        for (ClusterId former : formerOwners) {
+            inherit(sources, former, rebuild);
         }
-        Rebuilt rebuilt = rebuild.assemble(copies.newestTerm(), lost);
-        requireName(rebuilt);
-        Owner owner = claim.owner(former, copies);
+        Rebuilt rebuilt = rebuild.assemble(
+                sources.all().stream().mapToLong(each -> each.of(cluster).newestTerm()).max().orElse(0), lost);
+        Instant newest = Stream
+                .concat(namespace.stream().map(copy -> copy.name().made()),
+                        rebuilt.containers().stream().map(Rebuilt.Container::asOf))
+                .max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+        Target target = sources.all().getFirst().source().target();
+        requireName(target, rebuilt);
+        Map<String, Owner> fenced = mode == Mode.FORMER_OWNER ? Map.of() : fence(sources, cluster, mode);
+        Map<String, ClusterId> taken = sources.all().stream()
+                .filter(each -> mode != Mode.FORMER_OWNER && !fenced.containsKey(each.name())
+                        && !each.source().readOnly())
+                .collect(Collectors.toMap(Opened::name, each -> new ClusterId(each.owner().cluster())));
         rebuild.publish();
-        return new RestoreReport(cluster, owner, namespace.map(StoredBackups.Entry::toString), newest, unusable,
-                notBrought,
-                others(rebuilt), rebuilt);
+        return new RestoreReport(cluster, fenced.getOrDefault(name, owner),
+                namespace.map(StoredBackups.Entry::toString), newest, List.copyOf(unusable),
+                notBrought, others(target, rebuilt), rebuilt,
+                new RestoreReport.Reach(fenced, sources.unread(), taken, formerOwners));
     }
 
-    private void noteTime(StoredBackups.Entry taken) {
-        newest = newest.isBefore(taken.name().made()) ? taken.name().made() : newest;
+    /** A copy of the namespace lists targets, which may have a newer copy that lists further ones. */
+    private Optional<StoredBackups.Entry> takeNamespace(BackupSources sources, ClusterId cluster,
+            DirectoryRebuild rebuild)
+            throws RestoreException, CloudException, IOException {
+        List<StoredBackups.Entry> taken = new ArrayList<>();
+        while (true) {
+            Optional<Found> newer = sources.first(
+                    sources.ofNamespace(cluster).stream().takeWhile(found -> !taken.contains(found.copy())).toList(),
+                    (file, _, _) -> rebuild.takeNamespace(file), unusable::add);
+            if (newer.isEmpty()) {
+                return taken.reversed().stream().findFirst();
+            }
+            taken.add(newer.get().copy());
+            sources.follow(known, cluster);
+        }
+    }
+
+    private void takeContainers(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild)
+            throws RestoreException, CloudException, IOException {
+        List<ContainerRef> containers = sources.containers(cluster);
+        int fetched = 0;
+        for (ContainerRef container : containers) {
+            progress.fetching(++fetched, containers.size());
+            Optional<Found> taken = sources.first(sources.of(cluster, container),
+                    (file, backup, made) -> rebuild.takeContainer(container, file, backup, made), unusable::add);
+            if (taken.isEmpty()) {
+                notBrought.add(container);
+            }
+        }
+    }
+
+    private void inherit(BackupSources sources, ClusterId owner, DirectoryRebuild rebuild)
+            throws RestoreException, CloudException, IOException {
+        DirectoryRebuild.FormerOwner former = rebuild.formerOwner(owner);
+        // Without it, the rebuild reports each bucket that it takes as uncertain.
+        var _ = sources.first(sources.ofNamespace(owner), (file, _, _) -> former.takeNamespace(file), _ -> {});
+        // Of two buckets that had one name, the later one is offered first.
+        for (ContainerRef container : sources.containers(owner).stream()
+                .sorted(Comparator.comparingLong(each -> -sources.of(owner, each).getFirst().copy().name().millis()))
+                .toList()) {
+            List<UnusableCopy> skipped = new ArrayList<>();
+            var _ = sources.first(sources.of(owner, container),
+                    (file, backup, made) -> former.offerContainer(container, file, backup, made), skipped::add);
+            skipped.stream().filter(copy -> !copy.shredded()).forEach(unusable::add);
+        }
+    }
+
+    /** Takes over every target that is still the lost cluster's, and returns their owners. A rehearsal takes none. */
+    private Map<String, Owner> fence(BackupSources sources, ClusterId cluster, Mode mode)
+            throws RestoreException, CloudException, IOException {
+        Map<String, Owner> owners = new TreeMap<>();
+        List<String> changed = new ArrayList<>();
+        for (Opened target : sources.all()) {
+            try {
+                if (target.owner().cluster().equals(cluster.value())) {
+                    owners.put(target.name(),
+                            mode == Mode.TAKE_OVER
+                                    ? target.source().ownership().takeOver(cluster.value())
+                                    : target.owner());
+                    if ((mode == Mode.TAKE_OVER || !unusable.isEmpty())
+                            && !Copies.in(target.source().target().store(), cluster).equals(target.of(cluster))) {
+                        changed.add(target.name());
+                    }
+                }
+            } catch (CloudException e) {
+                sources.failed(target, e);
+            }
+        }
+        if (!changed.isEmpty()) {
+            throw new RestoreException(mode == Mode.TAKE_OVER
+                    ? "the backups in target " + changed.getFirst() + " changed while they were read, so the"
+                            + " lost node was still at work; it is shut out now: run the restore again"
+                    : "the node that owns target " + changed.getFirst()
+                            + " made new backups while they were read; run the rehearsal again");
+        }
+        // An earlier release let one place have two names, and then its marker was raised twice.
+        for (Opened target : sources.all()) {
+            if (mode == Mode.TAKE_OVER && owners.size() > 1 && owners.containsKey(target.name())) {
+                target.source().ownership().owner().filter(now -> now.cluster().equals(cluster.value()))
+                        .ifPresent(now -> owners.put(target.name(), now));
+            }
+        }
+        return owners;
     }
 
     /** Pointers name a target by the name that it had; under another they would not find it. */
-    private void requireName(Rebuilt rebuilt) throws RestoreException {
+    private static void requireName(Target target, Rebuilt rebuilt) throws RestoreException {
         List<Rebuilt.Target> same = rebuilt.targets().stream()
                 .filter(other -> other.fingerprint().equals(target.fingerprint())).toList();
         if (!same.isEmpty() && same.stream().noneMatch(other -> other.name().equals(target.name()))) {
@@ -168,7 +265,7 @@ public final class Restore {
         }
     }
 
-    private List<Rebuilt.Target> others(Rebuilt rebuilt) {
+    private static List<Rebuilt.Target> others(Target target, Rebuilt rebuilt) {
         return rebuilt.targets().stream().filter(
                 other -> !other.name().equals(target.name()) || !other.fingerprint().equals(target.fingerprint()))
                 .toList();

@@ -2,6 +2,7 @@ package io.spillway.tier.restore;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cloud.api.owner.Owner;
@@ -22,7 +23,8 @@ import io.spillway.cluster.api.restore.Rebuilt;
  * @param others targets that hold bytes or garbage of these containers, besides this one
  */
 public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> namespace, Instant newest,
-        List<UnusableCopy> unusable, List<ContainerRef> notBrought, List<Rebuilt.Target> others, Rebuilt rebuilt) {
+        List<UnusableCopy> unusable, List<ContainerRef> notBrought, List<Rebuilt.Target> others, Rebuilt rebuilt,
+        Reach reach) {
     public RestoreReport {
         unusable = List.copyOf(unusable);
         notBrought = List.copyOf(notBrought);
@@ -30,11 +32,23 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
     }
 
     /** A copy from which nothing could be restored. */
-    public record UnusableCopy(String key, String reason) {}
+    public record UnusableCopy(String target, String key, String reason, boolean shredded) {}
+
+    /**
+     * What became of the lost node's targets, by name.
+     *
+     * @param fenced with the new owner; after a rehearsal, with the present one
+     * @param unread with the reason; they are not fenced either
+     * @param lost those that another cluster has taken over, unknown to the lost node
+     * @param formerOwners other clusters that have left backups
+     */
+    public record Reach(Map<String, Owner> fenced, Map<String, String> unread, Map<String, ClusterId> lost,
+            List<ClusterId> formerOwners) {}
 
     /** Whether everything that the backups speak of is there again. */
     public boolean complete() {
-        return namespace.isPresent() && unusable.isEmpty() && notBrought.isEmpty() && others.isEmpty()
+        return namespace.isPresent() && reach.unread().isEmpty() && reach.lost().isEmpty() && unusable.isEmpty()
+                && notBrought.isEmpty() && others.isEmpty()
                 && rebuilt.dropped().equals(Rebuilt.Dropped.NOTHING) && rebuilt.totals().lost() == 0
                 && rebuilt.totals().abortedUploads() == 0
                 && rebuilt.findings().stream().allMatch(Rebuilt.Finding.Removed.class::isInstance);

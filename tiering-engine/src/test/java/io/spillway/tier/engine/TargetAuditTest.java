@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -438,6 +439,19 @@ class TargetAuditTest extends EngineScenario {
         assertThat(alarms()).extracting(Alarm::subject).containsExactlyInAnyOrder("objects of nobody in target cold",
                 "objects of others in target cold");
         assertThat(remoteKeys()).hasSize(4);
+    }
+
+    @Test
+    void whatAFormerOwnerLeftIsNeitherForeignNorCalledGarbage() throws Exception {
+        release();
+        String former = UUID.randomUUID().toString();
+        foreign(remoteKeys().getFirst().replace(TestNode.CLUSTER.toString(), former));
+        foreign(former + "/keys/0-0");
+        node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
+
+        assertThat(audit().count(Figure.FOREIGN)).isZero();
+        assertThat(alarms()).singleElement().extracting(Alarm::message).asString()
+                .contains("only copy", "--former-owner " + former).doesNotContain("delete them");
     }
 
     @Test

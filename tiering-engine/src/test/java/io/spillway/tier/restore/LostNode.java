@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -74,7 +75,8 @@ final class LostNode {
                         new DirectoryRebuilder.Secrets.Dropped()),
                 clock);
         var target = new Target(name, "COLD", cloud, () -> cloud.inspect(), new TestKeys(), Compression.off());
-        return new Restore(target, TargetOwnership.of(cloud), folder.resolve("scratch"), Restore.PlainBackups.TRUSTED,
+        return new Restore(new Restore.Source(target, TargetOwnership.of(cloud), Restore.PlainBackups.TRUSTED, false),
+                Map::of, folder.resolve("scratch"),
                 (_, _) -> {}).run(rebuild,
                         lost::add);
     }

@@ -46,6 +46,7 @@ public final class AccountKeys {
     /** Whose the key is that encrypts what belongs to no account. An account's name has no space. */
     static final String NAMESPACE = "the namespace";
     private static final String RECOVERY = "recovery";
+    private static final String RETIRED = "retired";
     /** Follows the account in the owner of a key for server-side encryption. Other keys encrypt what goes to targets. */
     private static final String SSE = "/sse";
 
@@ -62,6 +63,10 @@ public final class AccountKeys {
     private final Set<String> destroyedElsewhere = ConcurrentHashMap.newKeySet();
     private final List<Path> damaged = new CopyOnWriteArrayList<>();
     private volatile Optional<Recovery> recovery;
+    /** The public halves that the recovery key has replaced: one for each renewal. */
+    private volatile List<String> retired = List.of();
+    /** The namespace whose other site the recovery key came from; empty if it was made here. */
+    private volatile String adoptedIn = "";
     private final Spread spread;
     private volatile Optional<Peers.Service<KeyCalls>> root = Optional.empty();
 
@@ -147,6 +152,8 @@ public final class AccountKeys {
             keys.keySet().retainAll(now.keys.keySet());
             keys.putAll(now.keys);
             recovery = now.recovery;
+            retired = now.retired;
+            adoptedIn = now.adoptedIn;
             damaged.clear();
             damaged.addAll(now.damaged);
         } catch (IOException e) {
@@ -182,10 +189,16 @@ public final class AccountKeys {
         } else if (name.equals(RECOVERY)) {
             Properties lines = lines(file);
             PublicHalf half = new PublicHalf(lines.getProperty("public", ""));
+            retired = words(lines.getProperty(RETIRED, ""));
+            adoptedIn = lines.getProperty("adopted", "");
             recovery = Optional.of(new Recovery(half, opened(lines.getProperty("signing", ""), RECOVERY + " " + half),
                     Instant.parse(lines.getProperty("made", "")),
                     Optional.ofNullable(lines.getProperty("confirmed")).map(Instant::parse)));
         }
+    }
+
+    private static List<String> words(String line) {
+        return Stream.of(line.split(" ", -1)).filter(word -> !word.isEmpty()).toList();
     }
 
     private static Properties lines(Path file) throws IOException {
@@ -210,6 +223,11 @@ public final class AccountKeys {
     /** The recovery key's public half and whether somebody has it; empty until the first encrypted target. */
     public Optional<Recovery> recovery() {
         return recovery;
+    }
+
+    /** Whether a copy in a target is wrapped for a recovery key that the current one has replaced. */
+    boolean isForRetiredKey(String copy) {
+        return retired.stream().anyMatch(half -> half.startsWith(copy.substring(copy.lastIndexOf('-') + 1)));
     }
 
     /** Whether objects are encrypted and only the master key opens the copies of their keys in targets. */
@@ -284,22 +302,34 @@ public final class AccountKeys {
 
     private void keep(RecoveryKey key, Optional<Instant> confirmed) throws IOException {
         keep(new Recovery(key.publicHalf(), new Secret(HexFormat.of().formatHex(key.signing())), clock.instant(),
-                confirmed));
+                confirmed), "");
     }
 
     private void keep(Recovery pair) throws IOException {
+        keep(pair, adoptedIn);
+    }
+
+    private void keep(Recovery pair, String adopted) throws IOException {
+        List<String> replaced = Stream
+                .concat(retired.stream(), recovery.stream().map(former -> former.publicHalf().hex()))
+                .filter(half -> !half.equals(pair.publicHalf().hex())).toList();
         makeFolder();
         PrivateFile.write(folder.resolve(RECOVERY),
                 """
-                        # The public half of the recovery key: it wraps keys and opens none.
-                        public=%s
-                        signing=%s
-                        made=%s
-                        %s""".formatted(pair.publicHalf(), sealed(pair.signing(), RECOVERY + " " + pair.publicHalf()),
-                        pair.made(),
+                                # The public half of the recovery key: it wraps keys and opens none.
+                                public=%s
+                                signing=%s
+                                made=%s
+                        retired=%s
+                        adopted=%s
+                                %s""".formatted(pair.publicHalf(),
+                        sealed(pair.signing(), RECOVERY + " " + pair.publicHalf()),
+                        pair.made(), String.join(" ", replaced), adopted,
                         pair.confirmed().map(at -> "confirmed=" + at + "\n").orElse("")));
         spread.run();
         recovery = Optional.of(pair);
+        retired = replaced;
+        adoptedIn = adopted;
     }
 
     private void makeFolder() throws IOException {
@@ -405,6 +435,10 @@ public final class AccountKeys {
         return !keys.containsKey(id) && !destroyed.contains(id) && !destroyedElsewhere.contains(id);
     }
 
+    boolean isDestroyedAtEitherSite(String id) {
+        return destroyed.contains(id) || (destroyedElsewhere.contains(id) && !keys.containsKey(id));
+    }
+
     Optional<EncryptionKey> find(String id) {
         return Optional.ofNullable(keys.get(id)).map(Kept::key);
     }
@@ -454,6 +488,9 @@ public final class AccountKeys {
         recovery.ifPresent(
                 pair -> lines.add(String.join(" ", RECOVERY, pair.publicHalf().hex(), pair.signing().reveal(),
                         pair.made().toString(), pair.confirmed().map(Instant::toString).orElse("-"))));
+        if (!retired.isEmpty()) {
+            lines.add(RETIRED + " " + String.join(" ", retired));
+        }
         return share(lines, owners);
     }
 
@@ -474,7 +511,7 @@ public final class AccountKeys {
 
     /**
      * Has the keys of the other site besides those of this one. A site without a recovery key has the same as the other one from then
-     * on, so that one paper opens what either has written.
+     * on, so that one paper opens what either has written. When either renews that key, the other follows.
      *
      * @param namespace of the pairing; keys of other namespaces are ignored
      * @param accounts whose keys the other site may have destroyed here too
@@ -482,6 +519,12 @@ public final class AccountKeys {
     public synchronized void takeOver(NamespaceName namespace, String shared, Set<AccountName> accounts)
             throws IOException {
         Set<String> owners = accounts.stream().map(AccountName::value).collect(Collectors.toSet());
+        // The peer of one namespace must not replace a key that protects the others, unless the key was its own.
+        boolean renewed = (namespace.isDefault() || namespace.value().equals(adoptedIn))
+                && recovery.filter(pair -> shared.lines()
+                        .anyMatch(line -> line.startsWith(RETIRED + " ")
+                                && words(line).contains(pair.publicHalf().hex())))
+                        .isPresent();
         for (String line : shared.lines().toList()) {
             String[] words = line.split(" ", -1);
             if (words[0].equals("destroyed")) {
@@ -491,10 +534,12 @@ public final class AccountKeys {
                 } else if (owners.contains(known.account())) {
                     destroy(words[1]);
                 }
-            } else if (words[0].equals(RECOVERY) && recovery.map(pair -> pair.publicHalf().hex().equals(words[1])
-                    && pair.confirmed().isEmpty() && !words[4].equals("-")).orElse(true)) {
+            } else if (words[0].equals(RECOVERY)
+                    && (renewed || recovery.map(pair -> pair.publicHalf().hex().equals(words[1])
+                            && pair.confirmed().isEmpty() && !words[4].equals("-")).orElse(true))) {
                 keep(new Recovery(new PublicHalf(words[1]), new Secret(words[2]), Instant.parse(words[3]),
-                        words[4].equals("-") ? Optional.empty() : Optional.of(Instant.parse(words[4]))));
+                        words[4].equals("-") ? Optional.empty() : Optional.of(Instant.parse(words[4]))),
+                        recovery.isEmpty() || renewed ? namespace.value() : adoptedIn);
             } else if (words[0].equals("key") && namespace.contains(words[3]) && !keys.containsKey(words[1])
                     && !destroyed.contains(words[1])) {
                 Kept _ = keep(words[3], new EncryptionKey(words[1], HexFormat.of().parseHex(words[2])),

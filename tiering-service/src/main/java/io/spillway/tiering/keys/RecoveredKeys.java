@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,6 +88,17 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
                             + " first encrypted target was added, or by the last \"spillway recovery renew\"");
         }
         return new RecoveredKeys(copies.isEmpty() ? Optional.empty() : given, owners, destroyed, there);
+    }
+
+    /** Adds what a recovery key opens in another folder of keys. A key that either side knows to be destroyed is dropped. */
+    public RecoveredKeys with(CloudReader target, ClusterId cluster, RecoveryKey given) throws CloudException {
+        List<WrappedKey> copies = copies(target, cluster, Optional.of(given.signing()));
+        Set<String> gone = new HashSet<>(destroyed);
+        copies.stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id).forEach(gone::add);
+        Map<EncryptionKey, String> all = new LinkedHashMap<>(owners);
+        all.keySet().removeIf(known -> gone.contains(known.id()));
+        copies.stream().filter(copy -> !gone.contains(copy.id())).forEach(copy -> open(copy, given, all));
+        return new RecoveredKeys(key.or(() -> Optional.of(given).filter(_ -> !copies.isEmpty())), all, gone, there);
     }
 
     /** False if the target has later keys, wrapped for another recovery key, that the restore cannot do without. */

@@ -48,7 +48,7 @@ public final class RecoveryKey {
     }
 
     /** The keys that stand in until the operator has a recovery key; the current one first. */
-    static List<RecoveryKey> derivedFrom(MasterKey master) {
+    public static List<RecoveryKey> derivedFrom(MasterKey master) {
         return master.derive(OF_MASTER_KEY).stream().map(RecoveryKey::new).toList();
     }
 

@@ -3,6 +3,7 @@ package io.spillway.tiering.keys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.ChecksumCalculation;
@@ -27,6 +29,7 @@ import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.encryption.EncryptionKey;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.target.OwnershipProof;
@@ -177,7 +180,56 @@ public final class TargetKeys implements EncryptionKeys {
                 remove(copy);
             }
         }
+        for (ExactRef copy : ofFormerOwners()) {
+            String id = WrappedKey.id(copy.key());
+            if (keys.isDestroyedAtEitherSite(id) || (recovery.get().confirmed().isPresent() && keys.find(id).isPresent()
+                    && keys.isForRetiredKey(copy.key().value()))) {
+                remove(copy);
+            }
+        }
         nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
+    }
+
+    /** The keys that other clusters have left in the target, without the notes of destroyed ones. */
+    private List<ExactRef> ofFormerOwners() throws CloudException {
+        List<ExactRef> found = new ArrayList<>();
+        for (ClusterId owner : ClusterFolders.besides(cluster, store)) {
+            found.addAll(keysOf(owner));
+        }
+        return found;
+    }
+
+    private List<ExactRef> keysOf(ClusterId owner) throws CloudException {
+        return copies(WrappedKey.folder(owner)).stream()
+                .filter(copy -> copy.key().value().startsWith(WrappedKey.folder(owner, WrappedKey.id(copy.key()))))
+                .toList();
+    }
+
+    /** Whether a former owner has left keys that this cluster lacks, and that its recovery key does not open. */
+    public boolean needsAnotherRecoveryKey(ClusterId owner) throws CloudException {
+        Optional<String> mark = keys.wrapping().map(pair -> pair.publicHalf().mark());
+        return keysOf(owner).stream().map(ExactRef::key).filter(copy -> keys.lacks(WrappedKey.id(copy)))
+                .collect(Collectors.groupingBy(WrappedKey::id))
+                .values().stream()
+                .anyMatch(same -> same.stream().noneMatch(copy -> mark.filter(copy.value()::endsWith).isPresent()));
+    }
+
+    /**
+     * Finds former owners that may have had a key of their own for an account. A copy does not tell whose it is, but a site shares all
+     * keys of an account or none, and keeps only that of its namespace to itself.
+     *
+     * @param ids of the account's keys here
+     */
+    public List<ClusterId> formerOwnersWithout(Set<String> ids) throws CloudException {
+        List<ClusterId> found = new ArrayList<>();
+        for (ClusterId owner : ClusterFolders.besides(cluster, store)) {
+            Set<String> theirs = keysOf(owner).stream().map(copy -> WrappedKey.id(copy.key()))
+                    .collect(Collectors.toSet());
+            if (Collections.disjoint(theirs, ids) && theirs.stream().filter(keys::lacks).count() > 1) {
+                found.add(owner);
+            }
+        }
+        return found;
     }
 
     private void bring(AccountKeys.Kept kept) throws CloudException, IOException {
@@ -221,7 +273,7 @@ public final class TargetKeys implements EncryptionKeys {
     /** Removes every copy of a key that was destroyed, and leaves a note that it was. */
     public void remove(String id) throws CloudException, IOException {
         ownership.prove();
-        removeCopies(id);
+        removeCopies(id, everyCopy());
         Optional<AccountKeys.Recovery> recovery = keys.wrapping();
         if (recovery.isPresent()) {
             tellDestroyed(id, recovery.get());
@@ -236,17 +288,22 @@ public final class TargetKeys implements EncryptionKeys {
         if (keys.wrapping().isEmpty()) {
             return;
         }
-        Set<String> ids = copies(WrappedKey.folder(cluster)).stream().map(copy -> WrappedKey.id(copy.key()))
+        List<ExactRef> all = everyCopy();
+        Set<String> ids = all.stream().map(copy -> WrappedKey.id(copy.key()))
                 .filter(id -> keys.find(id).isPresent() || isDestroyed(id)).collect(Collectors.toSet());
         for (String id : ids) {
             ownership.prove();
             brought.clear();
-            removeCopies(id);
+            removeCopies(id, all);
         }
     }
 
-    private void removeCopies(String id) throws CloudException {
-        for (ExactRef copy : copies(WrappedKey.folder(cluster, id))) {
+    private List<ExactRef> everyCopy() throws CloudException {
+        return Stream.concat(keysOf(cluster).stream(), ofFormerOwners().stream()).toList();
+    }
+
+    private void removeCopies(String id, List<ExactRef> among) throws CloudException {
+        for (ExactRef copy : among.stream().filter(each -> WrappedKey.id(each.key()).equals(id)).toList()) {
             for (Removal removal : store.delete(List.of(copy))) {
                 if (removal instanceof Removal.Failed(ExactRef _, CloudException reason)) {
                     throw reason;

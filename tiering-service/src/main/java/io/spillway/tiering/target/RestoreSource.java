@@ -1,8 +1,11 @@
 package io.spillway.tiering.target;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,8 +21,11 @@ import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.directory.SealedTarget;
+import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.pack.NativeName;
+import io.spillway.tier.restore.Copies;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Target.Layout;
@@ -34,11 +40,14 @@ public final class RestoreSource implements AutoCloseable {
     private final Map<String, String> settings;
     private final CloudStore store;
     private final TargetOwnership ownership;
-    private EncryptionKeys keys = EncryptionKeys.NONE;
+    private final TargetProviders providers;
+    private Optional<ClusterId> formerOwner = Optional.empty();
 
-    private RestoreSource(TargetRequest request, Map<String, String> settings, CloudStore store,
+    private RestoreSource(TargetProviders providers, TargetRequest request, Map<String, String> settings,
+            CloudStore store,
             TargetOwnership ownership) {
         this.request = request;
+        this.providers = providers;
         this.settings = settings;
         this.store = store;
         this.ownership = ownership;
@@ -66,17 +75,49 @@ public final class RestoreSource implements AutoCloseable {
         settings.putAll(request.packs());
         CloudStore store = TargetProviders.open(provider, settings, request.credentials());
         try {
-            return new RestoreSource(request, settings, store, TargetOwnership.of(store));
+            return new RestoreSource(providers, request, settings, store, TargetOwnership.of(store));
         } catch (CloudException e) {
             store.close();
             throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
         }
     }
 
-    /** Whose it is. */
+    /** Selects the backups of a cluster that owned the target before. */
+    public void selectFormerOwner(String id) throws TierException {
+        try {
+            List<ClusterId> former = formerOwners();
+            formerOwner = Optional
+                    .of(former.stream().filter(owner -> owner.toString().equals(id)).findFirst().orElseThrow(
+                            () -> new TierException("target " + request.name() + " has no backups of a former owner \""
+                                    + id + "\"; "
+                                    + (former.isEmpty() ? "leave out --former-owner" : "name one of " + former))));
+        } catch (CloudException e) {
+            throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private List<ClusterId> formerOwners() throws CloudException, TierException {
+        List<ClusterId> found = new ArrayList<>();
+        for (ClusterId other : ClusterFolders.besides(cluster(), store)) {
+            if (hasBackups(other)) {
+                found.add(other);
+            }
+        }
+        return found;
+    }
+
+    private boolean hasBackups(ClusterId cluster) throws CloudException {
+        return !Copies.in(store, cluster).isEmpty();
+    }
+
+    public Optional<ClusterId> formerOwner() {
+        return formerOwner;
+    }
+
+    /** The cluster that is restored. */
     public ClusterId cluster() throws TierException {
         try {
-            return ownership.owner().map(owner -> new ClusterId(owner.cluster()))
+            return ownership.owner().map(owner -> formerOwner.orElse(new ClusterId(owner.cluster())))
                     .orElseThrow(() -> new TierException("target " + request.name()
                             + " belongs to no cluster, so no node has left backups there; see that bucket, folder and"
                             + " prefix are those of the lost node"));
@@ -94,11 +135,14 @@ public final class RestoreSource implements AutoCloseable {
     public RecoveredKeys unlock(Optional<RecoveryKey> recovery, RecoveredKeys.Missing missing)
             throws CredentialsException, TierException {
         try {
-            RecoveredKeys opened = RecoveredKeys.in(store, request.name(), cluster(), recovery, missing);
+            // A cluster that is lost right after a takeover has written nothing.
+            ClusterId writer = hasBackups(cluster())
+                    ? cluster()
+                    : formerOwners().stream().findFirst().orElse(cluster());
+            RecoveredKeys opened = RecoveredKeys.in(store, request.name(), writer, recovery, missing);
             Encryption encryption = request.encryption(opened.there());
             settings.put(TargetRequest.ENCRYPTION, encryption.toString());
             settings.put(TargetOptions.LAYOUT, TargetRequest.text(layout(encryption)));
-            keys = opened;
             return opened;
         } catch (CloudException e) {
             throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
@@ -113,9 +157,29 @@ public final class RestoreSource implements AutoCloseable {
                         : request.layout();
     }
 
+    TargetProviders providers() {
+        return providers;
+    }
+
+    /** Takes the fingerprint that the lost node knew this target by, if only its endpoint differs. */
+    void recognise(List<SealedTarget> known) {
+        settings.remove(TargetProviders.FINGERPRINT);
+        boolean anothers = known.stream().anyMatch(other -> !other.name().equals(request.name())
+                && TargetProviders.haveSameBucket(other.settings(), settings)
+                && Objects.equals(other.settings().get(TargetOptions.ENDPOINT), settings.get(TargetOptions.ENDPOINT)));
+        known.stream()
+                .filter(same -> !anothers && same.name().equals(request.name()) && same.kind().equals(request.type())
+                        && TargetProviders.haveSameBucket(same.settings(), settings)
+                        && !same.fingerprint().equals(store.identity().fingerprint()))
+                .forEach(same -> settings.put(TargetProviders.FINGERPRINT, same.fingerprint()));
+    }
+
+    /** Returns the target without keys. */
     public Target target() {
-        return new Target(request.name(), settings.getOrDefault(TargetOptions.CLASS, request.name()), store,
-                () -> ownership.owner(), keys, Compression.off());
+        String pinned = settings.get(TargetProviders.FINGERPRINT);
+        return new Target(request.name(), settings.getOrDefault(TargetOptions.CLASS, request.name()),
+                pinned == null ? store : TargetProviders.pinned(store, pinned),
+                () -> ownership.owner(), EncryptionKeys.NONE, Compression.off());
     }
 
     public TargetOwnership ownership() {
@@ -129,7 +193,7 @@ public final class RestoreSource implements AutoCloseable {
      * @param level of the restored appliance
      */
     public TargetRecord record(Owner owner, Map<String, String> former, FormatLevel level) {
-        return new TargetRecord(request.name(), request.type(), store.identity().fingerprint(), owner.epoch(),
+        return new TargetRecord(request.name(), request.type(), target().fingerprint(), owner.epoch(),
                 restored(request, settings, former, level), request.credentials());
     }
 

@@ -4,12 +4,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.ForwardingCloudStore;
+import io.spillway.cloud.api.TargetIdentity;
 import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.cloud.api.provider.TargetCredentials;
 import io.spillway.cloud.api.provider.TargetOptions;
@@ -23,6 +27,9 @@ import io.spillway.tiering.TierException;
 
 /** The installed target providers, by type. */
 public final class TargetProviders {
+    /** The setting that keeps the fingerprint of a target whose endpoint has changed. */
+    public static final String FINGERPRINT = "fingerprint";
+
     private final Map<String, TargetProvider> byType = new TreeMap<>();
 
     private final List<Path> reserved;
@@ -42,8 +49,30 @@ public final class TargetProviders {
     /** Opens a target without sending a request. */
     public static CloudStore open(TargetProvider provider, Map<String, String> settings, Map<String, Secret> secrets) {
         TargetCredentials credentials = revealed(secrets);
-        return provider.open(settings, () -> credentials,
+        CloudStore store = provider.open(settings, () -> credentials,
                 key -> PackName.of(key).isPresent() || NativeName.is(key) || TargetProbe.isInClassOfPacks(key));
+        String fingerprint = settings.get(FINGERPRINT);
+        return fingerprint == null ? store : pinned(store, fingerprint);
+    }
+
+    /** Returns a view of a store that has the given fingerprint. */
+    public static CloudStore pinned(CloudStore store, String fingerprint) {
+        TargetIdentity now = store.identity();
+        var identity = new TargetIdentity(now.kind(), now.endpoint(), now.container(), now.prefix(),
+                Optional.of(fingerprint));
+        return new ForwardingCloudStore(store) {
+            @Override
+            public TargetIdentity identity() {
+                return identity;
+            }
+        };
+    }
+
+    /** Whether two targets' settings name the same bucket and prefix, at whatever endpoints. */
+    public static boolean haveSameBucket(Map<String, String> one, Map<String, String> other) {
+        return one.containsKey(TargetOptions.BUCKET)
+                && Stream.of(TargetOptions.BUCKET, TargetOptions.PREFIX)
+                        .allMatch(key -> Objects.equals(one.get(key), other.get(key)));
     }
 
     /** Describes how a target is reached and verified. */

@@ -4,24 +4,30 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a target is, apart from how it is reached and paid for: credentials, classes and time-outs may change, none of
- * these may. Pointers and garbage notes carry the fingerprint, and are never used on a target with another.
+ * What a target is, apart from how it is reached and paid for: credentials, classes and time-outs may change, and so
+ * may the endpoint, if the fingerprint is pinned. Pointers and garbage notes carry the fingerprint, and are never used on a target with another.
  *
  * @param kind of target, as in {@code target add --type}
  * @param endpoint where the service is; empty for the kind's own (AWS), or for a folder
  * @param container the bucket; for a folder the id in its identity file, which moves with it
  * @param prefix of our keys in it, empty or ending with a slash
+ * @param pinned the fingerprint that it had before its endpoint changed
  */
-public record TargetIdentity(String kind, String endpoint, String container, String prefix) {
+public record TargetIdentity(String kind, String endpoint, String container, String prefix, Optional<String> pinned) {
     /** The kind whose requests cost nothing. */
     public static final String FOLDER = "directory";
     /** 128 bits, as 32 hex digits: enough that no two targets share one by chance. */
     private static final int FINGERPRINT_BYTES = 16;
     private static final String PAIR = "pair";
+
+    public TargetIdentity(String kind, String endpoint, String container, String prefix) {
+        this(kind, endpoint, container, prefix, Optional.empty());
+    }
 
     /** Of two targets as one: then a pointer tells what each of them is. One that is not known is empty. */
     public static TargetIdentity pair(String first, String second) {
@@ -50,6 +56,9 @@ public record TargetIdentity(String kind, String endpoint, String container, Str
     public String fingerprint() {
         if (kind.equals(PAIR)) {
             return container;
+        }
+        if (pinned.isPresent()) {
+            return pinned.get();
         }
         // Each field behind its length, so that no two identities run together to the same text.
         String text = Stream.of("spillway-target-1", kind, endpoint, container, prefix)

@@ -52,7 +52,8 @@ public final class SealedTargets implements TargetRecords {
         stored.forEach(target -> open(target, master));
     }
 
-    private static TargetRecord open(SealedTarget target, MasterKey master) {
+    /** @throws IllegalStateException if its credentials were sealed with another master key */
+    public static TargetRecord open(SealedTarget target, MasterKey master) {
         return new TargetRecord(target.name(), target.kind(), target.fingerprint(), target.ownerEpoch(),
                 target.settings(), eachFor(target.name(), target.credentials(), master::open));
     }

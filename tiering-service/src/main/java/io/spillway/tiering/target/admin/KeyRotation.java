@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -116,15 +118,23 @@ public final class KeyRotation {
                     "nothing was destroyed: the key files " + keys.damaged() + " are damaged, and one may"
                             + " be of this account; put back good copies and restart first");
         }
+        Set<String> before = keys.destroyed();
         if (!keys.destroy(account)) {
             throw new TierException("account " + account
                     + " has no encryption key, so nothing was destroyed: it is misspelled (spillway account list), was"
                     + " shredded before, or has nothing in an encrypted target");
         }
         Set<String> destroyed = keys.destroyed();
+        Set<String> ids = destroyed.stream().filter(id -> !before.contains(id)).collect(Collectors.toSet());
         List<String> left = everywhere(target -> {
+            List<ClusterId> others = target.formerOwnersWithout(ids);
             for (String id : destroyed) {
                 target.remove(id);
+            }
+            if (!others.isEmpty()) {
+                throw new IOException("its former owner " + others.getFirst()
+                        + " has left keys that this site never had; if the account had"
+                        + " unreplicated buckets there, shred it at that site too");
             }
         }, "target %s may still have a copy of the key, which the recovery key opens: %s");
         return new Changed<>(account, left);

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
@@ -88,7 +89,7 @@ public final class TargetAdministration {
      * @param budget how the limits of its day and month stand
      * @param rest why no move there begins now; empty if they may
      * @param use empty if it was not used since the start
-     * @param details how it is reached and verified
+     * @param details how it is reached and verified, and warnings
      */
     public record Described(TargetRecord record, String shownClass, String where, String owner, Optional<String> pace,
             List<TargetBudget.Standing> budget, Optional<Targets.Rest> rest, Optional<OpenTargets.Use> use,
@@ -393,7 +394,8 @@ public final class TargetAdministration {
                     record.credentials());
             records.put(ours);
             target(name).ownership().prove();
-            return described(ours);
+            return described(ours,
+                    new FormerOwners(target(name), cluster, use.candidates()).warnings(open.keys(name).orElseThrow()));
         } catch (CloudException | IOException | IllegalStateException e) {
             throw new TierException("target " + name + " was not taken over: " + e.getMessage(), e);
         }
@@ -578,15 +580,23 @@ public final class TargetAdministration {
             return ownership.claim(cluster.value());
         }
         Owner ours = new Owner(cluster.value(), known.get().ownerEpoch());
-        ownership.confirm(ours);
+        // A target that a restore could not reach may need a new address or credentials before it can be taken over.
+        if (ownership.owner().filter(now -> now.cluster().equals(ours.cluster()) && now.epoch() < ours.epoch())
+                .isEmpty()) {
+            ownership.confirm(ours);
+        }
         return ours;
     }
 
     private Described described(TargetRecord record) {
+        return described(record, List.of());
+    }
+
+    private Described described(TargetRecord record, List<String> warnings) {
         return new Described(record, OpenTargets.shownClass(record), providers.of(record).where(record.settings()),
                 open.owner(record), TargetRateLimit.of(record.settings()).text(), open.budget(record),
                 open.rest(record.name()),
-                open.use(record.name()), providers.details(record));
+                open.use(record.name()), Stream.concat(providers.details(record).stream(), warnings.stream()).toList());
     }
 
     public Optional<OpenTargets.Use> useInCluster(String name) {

@@ -78,6 +78,12 @@ public final class TargetOwnership {
                     + "), of which another node has taken it over, perhaps by a restore; if"
                     + " this node is the right one, take it back: spillway target take-over NAME");
         }
+        if (owner.cluster().equals(expected.cluster()) && owner.epoch() < expected.epoch()) {
+            throw new CloudException.Refused("using " + store.identity(), "its marker has the earlier epoch "
+                    + owner.epoch()
+                    + ", as after a restore that could not read it. It may hold newer backups than were restored; restore again to use"
+                    + " them, or give them up: spillway target take-over NAME");
+        }
         if (!owner.equals(expected)) {
             throw belongsTo(owner);
         }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -17,7 +18,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  */
 public interface DirectoryRebuild {
     /**
-     * Takes the copy of the namespace's file, and the file itself with it. At most one is taken.
+     * Takes the copy of the namespace's file, and the file itself with it, in the place of any that was taken before.
      *
      * @throws UnusableCopyException if it is damaged or foreign; the next older one may be offered then
      */
@@ -32,6 +33,18 @@ public interface DirectoryRebuild {
      */
     void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException;
+
+    /** Begins on the backups of a cluster that owned a target before. Call it after all own copies, for the latest owner first. */
+    FormerOwner formerOwner(ClusterId cluster);
+
+    /** Takes those buckets of a former owner that the restored appliance never had. The namespace's copy comes first. */
+    interface FormerOwner {
+        void takeNamespace(Path copy) throws UnusableCopyException, IOException;
+
+        /** As {@link DirectoryRebuild#takeContainer}, but leaves a bucket that was deleted, or that has a successor. */
+        void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
+                throws UnusableCopyException, IOException;
+    }
 
     /** Merges an incremental backup into a full copy of its parent, before that is taken. */
     void merge(Path full, Path increment) throws UnusableCopyException, IOException;

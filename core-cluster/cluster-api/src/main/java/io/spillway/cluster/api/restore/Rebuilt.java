@@ -1,5 +1,6 @@
 package io.spillway.cluster.api.restore;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.VolumeId;
 
@@ -34,9 +36,11 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
      * A container that is there again, as it was when the copy was made.
      *
      * @param sequence of its last change
+     * @param target that the copy came from
+     * @param asOf when the copy was made
      */
     public record Container(ContainerRef ref, AccountName account, ContainerName name, long sequence, long objects,
-            long bytes) {}
+            long bytes, String target, Instant asOf) {}
 
     /**
      * Counts over all containers.
@@ -81,6 +85,17 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
 
         /** Two accounts' containers claim one name, and it cannot be told which is the newer: this one is left out. */
         record LeftOut(ContainerRef container, AccountName account, ContainerName name) implements Finding {}
+
+        /**
+         * The container comes from the backups of a former owner of a target.
+         *
+         * @param certain false if that owner's namespace could not be read, so that it may have deleted the container
+         */
+        record Inherited(AccountName account, ContainerName name, ClusterId owner,
+                boolean certain) implements Finding {}
+
+        /** A former owner's container is left out, because an unrelated one has its name. */
+        record NameTaken(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
 
         /** The container was removed before the namespace's copy was made: it stays removed. */
         record Removed(ContainerRef container, AccountName account, ContainerName name) implements Finding {}

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
@@ -40,9 +41,10 @@ public final class ContainerRefit {
      * @param open whether it still took writes
      * @param earliest when its oldest version was written, or {@code latest} without any
      * @param latest time of an operation
+     * @param origin the site that created it, which its replicas name too
      */
     public record Facts(ContainerRef ref, AccountName account, ContainerName name, boolean open, Instant earliest,
-            Instant latest, FormatLevel level) {}
+            Instant latest, FormatLevel level, Optional<ClusterId> origin, boolean hasLifecycle) {}
 
     /** Reads a copy through and makes sure that it is whole, and that container's. */
     public static Facts check(Path copy, ContainerRef expected) throws UnusableCopyException {
@@ -60,7 +62,9 @@ public final class ContainerRefit {
                     row -> row.number(1), header.time)
                     .orElse(header.time);
             return new Facts(header.ref, header.account, header.name, header.isInUse(),
-                    Instant.ofEpochMilli(earliest), Instant.ofEpochMilli(header.time), header.level);
+                    Instant.ofEpochMilli(earliest), Instant.ofEpochMilli(header.time), header.level,
+                    ChangeTable.allEpochs(file).stream().findFirst().map(epoch -> epoch.site()),
+                    LifecycleTable.isSet(file));
         } catch (DamagedFileException e) {
             throw new UnusableCopyException(String.valueOf(e.getMessage()), e);
         }

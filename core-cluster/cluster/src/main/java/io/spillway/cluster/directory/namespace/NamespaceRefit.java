@@ -2,6 +2,7 @@ package io.spillway.cluster.directory.namespace;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,6 +103,11 @@ public final class NamespaceRefit implements AutoCloseable {
         NamespaceRows.insert(file, entry);
         file.update("INSERT OR REPLACE INTO incarnation VALUES (?,?,?)", entry.account().value(),
                 entry.name().value(), Math.max(entry.incarnation(), lastIncarnation(entry.account(), entry.name())));
+    }
+
+    public void pauseLifecycle(ContainerEntry bucket, Instant since) {
+        file.update("INSERT OR IGNORE INTO lifecycle_pause VALUES ('',?,?)", bucket.ref().value(),
+                since.toEpochMilli());
     }
 
     /** Frees the name of a container that is to drain. */

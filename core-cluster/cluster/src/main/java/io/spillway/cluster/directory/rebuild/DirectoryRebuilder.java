@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatTooNewException;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
@@ -55,6 +58,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     /** As many as there are containers. */
     private final Map<ContainerRef, Facts> facts = new LinkedHashMap<>();
     private final Map<ContainerRef, Backup> backups = new LinkedHashMap<>();
+    private final Inheritance inheritance;
 
     private record Backup(RemoteObject object, Instant made) {}
 
@@ -102,6 +106,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         this.scratch = RestoredMark.unfinished(settings.folder());
         // Used for the places of the files, none of which it opens.
         this.files = new ContainerFiles(scratch.resolve("containers"), 1, InstantSource.system());
+        this.inheritance = new Inheritance(scratch.resolve("directory.db"), facts);
     }
 
     /**
@@ -138,23 +143,69 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
 
     @Override
     public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
+        checkNamespace(copy);
+        Database.deleteWithCompanions(scratch.resolve("directory.db"));
+        Files.move(copy, scratch.resolve("directory.db"));
+    }
+
+    private static void checkNamespace(Path copy) throws UnusableCopyException, IOException {
         try {
             NamespaceRefit.check(copy);
         } catch (FormatTooNewException e) {
             throw tooNew(e);
         }
-        Files.move(copy, scratch.resolve("directory.db"));
+    }
+
+    /** The targets that the namespace's copy lists; none without one. */
+    public List<SealedTarget> targets() {
+        try (NamespaceRefit namespace = NamespaceRefit.open(scratch.resolve("directory.db"))) {
+            return namespace.targets();
+        }
     }
 
     @Override
     public void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException {
-        Facts found;
+        take(check(container, copy, backup), copy, backup, made);
+    }
+
+    @Override
+    public FormerOwner formerOwner(ClusterId cluster) {
+        return new FormerOwner() {
+            @Override
+            public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
+                checkNamespace(copy);
+                inheritance.takeNamespace(cluster, copy);
+            }
+
+            @Override
+            public void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
+                    throws UnusableCopyException, IOException {
+                Facts found = check(container, copy, backup);
+                if (inheritance.accept(cluster, found)) {
+                    take(found, copy, backup, made);
+                }
+            }
+        };
+    }
+
+    private static Facts check(ContainerRef container, Path copy, RemoteObject backup)
+            throws UnusableCopyException, IOException {
         try {
-            found = ContainerRefit.check(copy, container);
+            Facts found = ContainerRefit.check(copy, container);
+            NamespaceName namespace = NamespaceName.of(backup.target());
+            if (!namespace.isDefault() && !namespace.contains(found.account())) {
+                throw new UnusableCopyException(
+                        "a target of namespace " + namespace + " gets no backups of bucket " + found.name());
+            }
+            return found;
         } catch (FormatTooNewException e) {
             throw tooNew(e);
         }
+    }
+
+    private void take(Facts found, Path copy, RemoteObject backup, Instant made) throws IOException {
+        ContainerRef container = found.ref();
         Path place = files.pathOf(container);
         Files.createDirectories(Objects.requireNonNull(place.getParent(), "a container's file has a folder"));
         Files.move(copy, place);
@@ -186,7 +237,9 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         Tally tally = new Tally(manner.volumes(), lost);
         try (NamespaceRefit namespace = NamespaceRefit.open(scratch.resolve("directory.db"));
                 WorkIndex index = WorkIndex.open(scratch.resolve("group.db"), true)) {
+            List<Rebuilt.Finding> findings = new ArrayList<>(inheritance.settle(namespace, now));
             NameClaims.Decision names = NameClaims.decide(namespace, facts);
+            findings.addAll(names.findings());
             namespace.forgetUsage();
             facts.values().forEach(file -> namespace.raise(file.level()));
             for (Facts file : facts.values()) {
@@ -204,7 +257,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
                     .toEpochMilli(), now.toEpochMilli(), LogPosition.START.index());
             Rebuilt.Dropped dropped = secrets(namespace);
             namespace.commit(Math.max(newestTerm, tally.newestTerm()));
-            Rebuilt rebuilt = tally.rebuilt(names.findings(), dropped);
+            Rebuilt rebuilt = tally.rebuilt(findings, dropped);
             new RestoredMark(now, rebuilt.lostVolumes()).write(scratch);
             return rebuilt;
         } catch (DamagedFileException | VolumeFailedException e) {
@@ -234,7 +287,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         index.add(file.ref(), Optional.of(refitted.work()));
         namespace.count(new Count(file.ref(), file.account(), refitted.usage()));
         try (ContainerSurvey survey = new ContainerSurvey(path)) {
-            tally.add(file, fate, refitted, survey);
+            tally.add(file, fate, refitted, survey, backup.object().target(), backup.made());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.spillway.cluster.directory.rebuild;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,7 +38,8 @@ final class Tally {
         this.told = told;
     }
 
-    void add(Facts file, Fate fate, Refitted refitted, ContainerSurvey survey) throws IOException {
+    void add(Facts file, Fate fate, Refitted refitted, ContainerSurvey survey, String target, Instant made)
+            throws IOException {
         newestTerm = Math.max(newestTerm, survey.newestTerm());
         volumes.addAll(survey.volumes());
         survey.targets((name, fingerprint, versions) -> targets.merge(new TargetName(name, fingerprint), versions,
@@ -51,7 +53,7 @@ final class Tally {
         if (fate == Fate.STAYS) {
             containers.add(new Rebuilt.Container(file.ref(), file.account(), file.name(), refitted.lastChange(),
                     refitted.usage().objects() + refitted.usage().former(),
-                    refitted.usage().bytes() + refitted.usage().formerBytes()));
+                    refitted.usage().bytes() + refitted.usage().formerBytes(), target, made));
         }
     }
 

@@ -1,0 +1,178 @@
+package io.spillway.appliance.command;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+
+import com.sun.net.httpserver.HttpServer;
+import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import io.spillway.replication.SitePair;
+import io.spillway.replication.transport.PeerCall;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Two sites share an encrypted target, and only the buckets hot-* are replicated. */
+class RestoreAfterFailoverTest extends DisasterScenario {
+    private final NodeIdentity first = NodeIdentity.fresh(Clock.systemUTC());
+    private TierOnDisk primary;
+    private TierOnDisk secondary;
+    private SitePair following;
+    private HttpServer door;
+
+    @BeforeEach
+    void pair() throws Exception {
+        NodeIdentity second = NodeIdentity.fresh(Clock.systemUTC());
+        primary = start("a", first);
+        secondary = start("b", second);
+        addTarget(primary, "cold", "encryption", "on");
+        addTarget(secondary, "cold", "read-only", "on");
+        following = secondary.pair(second.cluster());
+        door = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        door.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        door.createContext(PeerCall.PREFIX, exchange -> {
+            try (exchange) {
+                byte[] answer = following
+                        .admit(exchange.getRequestURI().getPath(),
+                                exchange.getRequestHeaders().getFirst("Authorization"))
+                        .orElseThrow().answer(exchange.getRequestBody().readAllBytes());
+                exchange.sendResponseHeaders(200, answer.length);
+                exchange.getResponseBody().write(answer);
+            }
+        });
+        door.start();
+        tier(primary, "hot-1", "k", "cold");
+        tier(primary, "archive", "k", "cold");
+        primary.createBucket("hot-2");
+        primary.createBucket("scrap");
+        backUp(primary, "cold");
+        deleteBucket(primary, "scrap");
+        backUp(primary, "cold");
+        SitePair leading = primary.pair(first.cluster());
+        leading.add("b", List.of(URI.create("http://127.0.0.1:" + door.getAddress().getPort())),
+                following.invite(Optional.empty()), "a");
+        leading.replicate(List.of("hot-*"), List.of());
+        await(() -> leading.status().orElseThrow().buckets().values().stream()
+                .filter(bucket -> bucket.whole() && bucket.late() == 0).count() == 2);
+    }
+
+    @AfterEach
+    void closeDoor() {
+        door.stop(0);
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        while (!condition.call()) {
+            assertThat(System.nanoTime()).isLessThan(end);
+            Thread.sleep(20);
+        }
+    }
+
+    /** Returns what the takeover says. */
+    private List<String> failOver() throws Exception {
+        primary.close();
+        var _ = following.promote(true);
+        return secondary.routes().targets().takeOver("cold").details();
+    }
+
+    @Test
+    void theFormerOwnersBucketsAreRestoredExceptThoseThatEitherSiteDeleted() throws Exception {
+        List<String> said = failOver();
+        deleteBucket(secondary, "hot-2");
+        tier(secondary, "hot-1", "later", "cold");
+        backUp(secondary, "cold");
+
+        CommandRun run = restore("cold");
+
+        assertThat(answer(run).buckets()).extracting(bucket -> bucket.name()).containsExactly("archive", "hot-1");
+        assertThat(answer(run).problems()).isEmpty();
+        assertThat(said).anyMatch(line -> line.contains("--former-owner " + first.cluster()));
+        TierOnDisk restored = start(run);
+        assertThat(restored.read("archive", "k")).isEqualTo(content("k"));
+        assertThat(restored.read("hot-1", "later")).isEqualTo(content("later"));
+        backUp(restored, "cold");
+        assertThat(answer(restore("cold", "--rehearse")).problems()).isEmpty();
+        restored.delete("archive", "k");
+        deleteBucket(restored, "archive");
+        backUp(restored, "cold");
+        assertThat(answer(restore("cold", "--rehearse")).buckets()).hasSize(1);
+    }
+
+    @Test
+    void aBucketWhoseNameWasReusedIsReportedAndCanBeReadBesideTheNewOwner() throws Exception {
+        failOver();
+        secondary.createBucket("archive");
+        backUp(secondary, "cold");
+
+        assertThat(answer(restore("cold", "--rehearse")).problems()).singleElement().asString()
+                .contains("bucket archive", "--former-owner " + first.cluster());
+        TierOnDisk beside = start(restore("cold", "--former-owner", first.cluster()));
+
+        assertThat(beside.read("archive", "k")).isEqualTo(content("k"));
+        assertThat(beside.routes().targets().find("cold").orElseThrow().readOnly()).isTrue();
+        backUp(secondary, "cold");
+    }
+
+    @Test
+    void aSiteThatIsLostBeforeItsFirstBackupLeavesThoseOfTheFormerOwner() throws Exception {
+        failOver();
+
+        CommandRun run = restore("cold");
+
+        assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.PARTLY);
+        assertThat(start(run).read("hot-1", "k")).isEqualTo(content("k"));
+    }
+
+    @Test
+    void aRecoveryKeyThatWasRenewedBeforeTheFailoverOpensEverything() throws Exception {
+        renewRecoveryKey(primary);
+        await(() -> secondary.routes().keys().recovery().equals(primary.routes().keys().recovery()));
+        failOver();
+        backUp(secondary, "cold");
+
+        var answer = answer(restore("cold"));
+
+        assertThat(answer.problems()).isEmpty();
+        assertThat(answer.objects()).isEqualTo(2);
+    }
+
+    @Test
+    void aRecoveryKeyThatWasRenewedAfterTheFailoverOpensTheFormerOwnersBuckets() throws Exception {
+        failOver();
+        backUp(secondary, "cold");
+        Path retired = Files.copy(folder.resolve("recovery"), folder.resolve("retired"));
+        renewRecoveryKey(secondary);
+
+        assertThat(answer(restore("cold", "--rehearse", "--former-recovery-key", retired)).problems()).isEmpty();
+        CommandRun run = restore("cold");
+
+        assertThat(answer(run).problems()).singleElement().asString().contains("--former-recovery-key");
+        assertThat(start(run).read("archive", "k")).isEqualTo(content("k"));
+        assertThat(files("cold", first.cluster() + "/keys/")).as("the retired key opens no account's key").hasSize(1);
+    }
+
+    @Test
+    void shreddingRemovesTheFormerOwnersCopyOfTheKey() throws Exception {
+        failOver();
+
+        assertThat(secondary.routes().encryption().shred(AccountName.DEFAULT).left()).isEmpty();
+
+        assertThat(secondary.routes().keys().destroyed()).isNotEmpty();
+        for (String id : secondary.routes().keys().destroyed()) {
+            assertThat(files("cold", "/keys/" + id)).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.spillway.cluster.directory.rebuild;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.restore.Rebuilt.Finding;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.container.ContainerRefit.Facts;
+import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/**
+ * Decides which buckets of a target's former owners a restore takes. A namespace remembers every name that it ever gave, so a
+ * bucket that was deleted can be told from one that was never replicated.
+ */
+final class Inheritance {
+    private final Path own;
+    private final Map<ContainerRef, Facts> files;
+    private final Map<Path, Map<ContainerName, ContainerEntry>> rows = new HashMap<>();
+    /** The copies of the former owners' namespaces, the latest owner first. */
+    private final Map<ClusterId, Path> namespaces = new LinkedHashMap<>();
+    private final Map<ContainerName, Facts> named = new HashMap<>();
+    private final List<ContainerEntry> added = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
+
+    /** @param files those that the rebuild has taken, also from now on */
+    Inheritance(Path own, Map<ContainerRef, Facts> files) {
+        this.own = own;
+        this.files = files;
+    }
+
+    void takeNamespace(ClusterId owner, Path copy) throws IOException {
+        namespaces.put(owner, Files.move(copy, own.resolveSibling(owner + ".db")));
+    }
+
+    /** Returns whether the bucket is to be restored from this file. */
+    boolean accept(ClusterId owner, Facts file) {
+        Optional<Long> incarnation = NamespaceRefit.incarnationOf(file.ref(), file.account(), file.name());
+        Optional<Path> theirs = Optional.ofNullable(namespaces.get(owner));
+        Optional<ContainerEntry> listed = theirs.flatMap(namespace -> holder(namespace, file))
+                .filter(row -> row.ref().equals(file.ref()));
+        if (incarnation.isEmpty() || !file.open()
+                || (listed.isEmpty()
+                        && theirs.filter(namespace -> given(namespace, file) >= incarnation.get()).isPresent())
+                || Stream
+                        .concat(Stream.of(own),
+                                namespaces.values().stream().filter(later -> !theirs.equals(Optional.of(later))))
+                        .anyMatch(later -> hasDeleted(later, file))) {
+            return false;
+        }
+        if (named.isEmpty()) {
+            files.values().forEach(each -> named.put(each.name(), each));
+        }
+        Optional<ContainerEntry> row = holder(own, file);
+        Facts successor = row.isPresent() ? files.get(row.get().ref()) : named.get(file.name());
+        if (successor != null && successor.account().equals(file.account())
+                && successor.origin().equals(file.origin())) {
+            return false;
+        }
+        if (successor != null || row.filter(entry -> !entry.ref().equals(file.ref())).isPresent()) {
+            // A name that was given twice was deleted in between.
+            if (given(own, file) <= 1) {
+                findings.add(new Finding.NameTaken(file.account(), file.name(), owner));
+            }
+            return false;
+        }
+        if (row.isEmpty()) {
+            added.add(new ContainerEntry(file.ref(), file.account(), file.name(), incarnation.get(),
+                    listed.map(ContainerEntry::created).orElse(file.earliest()),
+                    listed.flatMap(ContainerEntry::storagePolicy), ContainerEntry.State.ACTIVE));
+        }
+        named.put(file.name(), file);
+        findings.add(new Finding.Inherited(file.account(), file.name(), owner, theirs.isPresent() || row.isPresent()));
+        return true;
+    }
+
+    private boolean hasDeleted(Path namespace, Facts file) {
+        return holder(namespace, file).filter(row -> row.account().equals(file.account())).isEmpty()
+                && given(namespace, file) > 0;
+    }
+
+    private Optional<ContainerEntry> holder(Path namespace, Facts file) {
+        return Optional.ofNullable(rows.computeIfAbsent(namespace, _ -> {
+            try (NamespaceRefit open = NamespaceRefit.open(namespace)) {
+                return open.entries().stream().filter(row -> row.state() != ContainerEntry.State.DRAINING)
+                        .collect(Collectors.toMap(ContainerEntry::name, row -> row));
+            }
+        }).get(file.name()));
+    }
+
+    /** How often the namespace has given the file's name to its account. */
+    private static long given(Path namespace, Facts file) {
+        try (NamespaceRefit open = NamespaceRefit.open(namespace)) {
+            return open.lastIncarnation(file.account(), file.name());
+        }
+    }
+
+    /** Lists the accepted buckets. Their lifecycle rules are paused, since the holds that overrode them may be unknown here. */
+    List<Finding> settle(NamespaceRefit namespace, Instant now) throws IOException {
+        for (ContainerEntry entry : added) {
+            namespace.add(entry);
+            if (Objects.requireNonNull(files.get(entry.ref())).hasLifecycle()) {
+                namespace.pauseLifecycle(entry, now);
+            }
+        }
+        for (Path copy : namespaces.values()) {
+            Database.deleteWithCompanions(copy);
+        }
+        return findings;
+    }
+}

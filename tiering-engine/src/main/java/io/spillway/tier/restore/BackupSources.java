@@ -1,0 +1,184 @@
+package io.spillway.tier.restore;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.owner.Owner;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.tier.backup.ClusterFolders;
+import io.spillway.tier.backup.StoredBackups;
+import io.spillway.tier.restore.Restore.Source;
+import io.spillway.tier.restore.RestoreReport.UnusableCopy;
+
+/** The backups in all targets that a restore can reach. A failure of the named target ends the restore; any other is left unread. */
+final class BackupSources {
+    private final String named;
+    private final Path scratch;
+    private final BackupReader.Merger merger;
+    private final Map<String, Opened> open = new LinkedHashMap<>();
+    private final Map<String, String> unread = new TreeMap<>();
+
+    /** @param copies of every cluster that has a folder there */
+    record Opened(Source source, Owner owner, Map<ClusterId, Copies> copies) {
+        String name() {
+            return source.target().name();
+        }
+
+        Copies of(ClusterId cluster) {
+            return copies.getOrDefault(cluster, new Copies(List.of(), Map.of()));
+        }
+    }
+
+    BackupSources(String named, Path scratch, BackupReader.Merger merger) {
+        this.named = named;
+        this.scratch = scratch;
+        this.merger = merger;
+    }
+
+    void add(Source source, Owner owner, ClusterId cluster) throws CloudException {
+        Map<ClusterId, Copies> copies = new HashMap<>(Map.of(cluster, Copies.in(source.target().store(), cluster)));
+        for (ClusterId other : ClusterFolders.besides(cluster, source.target().store())) {
+            copies.put(other, Copies.in(source.target().store(), other));
+        }
+        copies.values().removeIf(Copies::isEmpty);
+        open.put(source.target().name(), new Opened(source, owner, copies));
+    }
+
+    /** Opens the known targets that are not open yet, and forgets those that the lost node had removed. */
+    void follow(Restore.KnownTargets known, ClusterId cluster) {
+        Map<String, Restore.Opener> targets = known.list();
+        open.keySet().removeIf(name -> !name.equals(named) && !targets.containsKey(name));
+        unread.clear();
+        targets.forEach((name, opener) -> {
+            try {
+                Source source = opener.open();
+                Opened before = open.get(name);
+                if (before != null && (name.equals(named)
+                        || before.source().target().fingerprint().equals(source.target().fingerprint()))) {
+                    open.put(name, new Opened(source, before.owner(), before.copies()));
+                } else {
+                    add(source, source.ownership().owner()
+                            .orElseThrow(() -> new IOException("its ownership marker is gone")), cluster);
+                }
+            } catch (CloudException | IOException e) {
+                giveUp(name, e);
+            }
+        });
+    }
+
+    /** @throws CloudException the same, if it is the named target's */
+    void failed(Opened target, CloudException failure) throws CloudException {
+        if (target.name().equals(named)) {
+            throw failure;
+        }
+        giveUp(target.name(), failure);
+    }
+
+    private void giveUp(String name, Exception failure) {
+        open.remove(name);
+        unread.put(name, String.valueOf(failure.getMessage()));
+    }
+
+    /** The named one first. */
+    List<Opened> all() {
+        return List.copyOf(open.values());
+    }
+
+    Map<String, String> unread() {
+        return unread;
+    }
+
+    /** The other clusters with backups in this one's targets, the latest first. */
+    List<ClusterId> formerOwners(ClusterId cluster) {
+        Map<ClusterId, Long> last = new HashMap<>();
+        all().stream().filter(target -> target.owner().cluster().equals(cluster.value()))
+                .forEach(target -> target.copies().forEach(
+                        (owner, copies) -> last.merge(owner,
+                                copies.namespace().stream().mapToLong(copy -> copy.name().millis()).max().orElse(0),
+                                Math::max)));
+        last.remove(cluster);
+        return last.entrySet().stream().sorted(Map.Entry.<ClusterId, Long>comparingByValue().reversed())
+                .map(Map.Entry::getKey).toList();
+    }
+
+    List<ContainerRef> containers(ClusterId cluster) {
+        return all().stream().flatMap(target -> target.of(cluster).containers().keySet().stream()).distinct().toList();
+    }
+
+    /** One backup, and all of its file in the same target. */
+    record Found(Opened target, StoredBackups.Entry copy, List<StoredBackups.Entry> all) {
+        /** A term can be raised in one target alone, so across targets time decides between terms. */
+        private boolean isNewerThan(Found other) {
+            return copy.name().term() == other.copy.name().term()
+                    ? copy.name().compareTo(other.copy.name()) > 0
+                    : copy.name().millis() > other.copy.name().millis();
+        }
+    }
+
+    /** A target of another namespace than the named one has other rows. */
+    List<Found> ofNamespace(ClusterId cluster) {
+        return newestFirst(target -> NamespaceName.of(target.name()).equals(NamespaceName.of(named))
+                ? target.of(cluster).namespace()
+                : List.of());
+    }
+
+    List<Found> of(ClusterId cluster, ContainerRef container) {
+        return newestFirst(target -> target.of(cluster).containers().getOrDefault(container, List.of()));
+    }
+
+    /** Merges the targets' lists, and keeps the order within each. */
+    private List<Found> newestFirst(Function<Opened, List<StoredBackups.Entry>> file) {
+        List<Found> merged = new ArrayList<>();
+        for (Opened target : open.values()) {
+            int at = 0;
+            List<StoredBackups.Entry> copies = file.apply(target);
+            for (StoredBackups.Entry copy : copies) {
+                Found found = new Found(target, copy, copies);
+                while (at < merged.size() && !found.isNewerThan(merged.get(at))) {
+                    at++;
+                }
+                merged.add(at++, found);
+            }
+        }
+        return merged;
+    }
+
+    /** Hands over the first backup that can be used. */
+    Optional<Found> first(List<Found> backups, BackupReader.Taker taker, Consumer<UnusableCopy> unusable)
+            throws RestoreException, CloudException, IOException {
+        Set<String> withoutKey = new HashSet<>();
+        for (Found found : backups) {
+            Opened target = found.target();
+            if (!open.containsKey(target.name()) || withoutKey.contains(target.name())) {
+                continue;
+            }
+            try {
+                BackupReader.Result result = new BackupReader(target.source().target(), scratch,
+                        target.source().plain(), merger, unusable)
+                        .read(found.copy(), found.all(), taker);
+                if (result == BackupReader.Result.TAKEN) {
+                    return Optional.of(found);
+                } else if (result == BackupReader.Result.WITHOUT_KEY) {
+                    withoutKey.add(target.name());
+                }
+            } catch (CloudException e) {
+                failed(target, e);
+            }
+        }
+        return Optional.empty();
+    }
+}
