@@ -378,6 +378,7 @@
               <file>${maven.multiModuleProjectDirectory}/.mvn/eclipse-format.xml</file>
             </eclipse>
             <importOrder><order>java|javax,,\#</order></importOrder>
+            <toggleOffOn/>
             <trimTrailingWhitespace/>
             <endWithNewline/>
           </java>

@@ -13,12 +13,13 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Who may use the administration API: the token of the data directory, which is an operator's, and named keys with a role
- * each. The file {@code admin-keys} holds a line for each key, with the SHA-256 of its token and never the token itself.
+ * each. Only the SHA-256 of a token is stored.
  */
 public final class AdminKeys {
     /** The name under which the token of the data directory acts. */
@@ -40,18 +41,77 @@ public final class AdminKeys {
     private static final int MOST = 1000;
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._@-]{0,63}");
 
-    private final Path file;
+    private final Store store;
     private final Secret owner;
     private final SecureRandom random;
     private final Clock clock;
-    private volatile Map<String, Entry> byDigest;
+    /** Not the lock of writers, which may wait for a quorum. */
+    private final Object loading = new Object();
+    private volatile Loaded loaded;
 
-    private AdminKeys(Path file, Secret owner, SecureRandom random, Clock clock, Map<String, Entry> byDigest) {
-        this.file = file;
+    private record Loaded(Object stamp, Map<String, Entry> byDigest) {}
+
+    /** Keys by name, each as {@code ROLE CREATED DIGEST}. */
+    public interface Store {
+        /** Differs after a change that another node or site has made. Answers from memory. */
+        Object stamp();
+
+        Map<String, String> read() throws IOException;
+
+        /** An empty key is deleted. */
+        void write(String name, Optional<String> key) throws IOException;
+    }
+
+    /** The store below format level 25: a line for each key. */
+    public record KeyFile(Path data) implements Store {
+        Path path() {
+            return data.resolve(SecretFiles.ADMIN_KEYS);
+        }
+
+        @Override
+        public Object stamp() {
+            return this;
+        }
+
+        @Override
+        public Map<String, String> read() throws IOException {
+            Map<String, String> keys = new TreeMap<>();
+            try {
+                for (String line : Files.readAllLines(path())) {
+                    String[] words = line.split(" ", 2);
+                    var _ = parse(words[0], words[1]);
+                    keys.put(words[0], words[1]);
+                }
+            } catch (NoSuchFileException _) {
+                // No key was made yet.
+            } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
+                throw new IOException("the file " + path() + " cannot be read (" + e.getMessage()
+                        + "); put back a good copy, or remove it and make the administration keys again", e);
+            }
+            return keys;
+        }
+
+        @Override
+        public void write(String name, Optional<String> key) throws IOException {
+            Map<String, String> keys = read();
+            keys.remove(name);
+            key.ifPresent(text -> keys.put(name, text));
+            PrivateFile.write(path(), keys.entrySet().stream().map(each -> each.getKey() + " " + each.getValue() + "\n")
+                    .collect(Collectors.joining()));
+        }
+    }
+
+    /** @param owner the token of the data directory */
+    public AdminKeys(Store store, Secret owner, SecureRandom random, Clock clock) throws CredentialsException {
+        this.store = store;
         this.owner = owner;
         this.random = random;
         this.clock = clock;
-        this.byDigest = byDigest;
+        try {
+            this.loaded = load();
+        } catch (IOException e) {
+            throw new CredentialsException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** What a caller may do; each role may do what those before it may. */
@@ -91,44 +151,48 @@ public final class AdminKeys {
     /** Reads the keys of a data directory; {@code owner} is its own token. */
     public static AdminKeys open(Path dataDirectory, Secret owner, SecureRandom random, Clock clock)
             throws CredentialsException {
-        Path file = dataDirectory.resolve(SecretFiles.ADMIN_KEYS);
-        return new AdminKeys(file, owner, random, clock, read(file, owner));
+        return new AdminKeys(new KeyFile(dataDirectory), owner, random, clock);
     }
 
-    /** After another node has changed the file. */
-    public synchronized void readAgain() {
-        try {
-            byDigest = read(file, owner);
-        } catch (CredentialsException e) {
-            LoggerFactory.getLogger(AdminKeys.class).warn("{}", e.getMessage());
-        }
-    }
-
-    private static Map<String, Entry> read(Path file, Secret owner) throws CredentialsException {
-        Map<String, Entry> keys = new LinkedHashMap<>();
-        keys.put(digest(owner), new Entry(OWNER, Role.OPERATOR, Instant.EPOCH));
-        try {
-            for (String line : Files.readAllLines(file)) {
-                String[] words = line.split(" ", -1);
-                keys.put(words[3], new Entry(words[0], Role.named(words[1]), Instant.parse(words[2])));
+    /** Needed only after another node has changed the file or the master key. */
+    public void readAgain() {
+        synchronized (loading) {
+            try {
+                loaded = load();
+            } catch (IOException e) {
+                LoggerFactory.getLogger(AdminKeys.class).warn("{}", e.getMessage());
             }
-        } catch (NoSuchFileException _) {
-            // No key was made yet.
-        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
-            throw new CredentialsException("the file " + file + " cannot be read (" + e.getMessage()
-                    + "); put back a good copy, or remove it and make the administration keys again", e);
         }
-        return keys;
+    }
+
+    private Loaded load() throws IOException {
+        Object stamp = store.stamp();
+        Map<String, Entry> keys = new HashMap<>();
+        store.read().forEach((name, key) -> keys.putAll(parse(name, key)));
+        keys.put(digest(owner), new Entry(OWNER, Role.OPERATOR, Instant.EPOCH));
+        return new Loaded(stamp, keys);
+    }
+
+    private static Map<String, Entry> parse(String name, String key) {
+        String[] words = key.split(" ", -1);
+        return Map.of(words[2], new Entry(name, Role.named(words[0]), Instant.parse(words[1])));
+    }
+
+    private Map<String, Entry> byDigest() {
+        if (!loaded.stamp.equals(store.stamp())) {
+            readAgain();
+        }
+        return loaded.byDigest;
     }
 
     /** Whose token this is. */
     public Optional<Entry> find(String token) {
-        return Optional.ofNullable(byDigest.get(digest(new Secret(token))));
+        return Optional.ofNullable(byDigest().get(digest(new Secret(token))));
     }
 
     /** All keys that were made, by name. */
     public List<Entry> list() {
-        return byDigest.values().stream().filter(entry -> !entry.name().equals(OWNER))
+        return byDigest().values().stream().filter(entry -> !entry.name().equals(OWNER))
                 .sorted(Comparator.comparing(Entry::name)).toList();
     }
 
@@ -142,36 +206,33 @@ public final class AdminKeys {
             throw new IllegalArgumentException(
                     "\"" + name + "\" cannot name an administration key; use up to 64 of a-z 0-9 . _ @ -");
         }
-        if (byDigest.values().stream().anyMatch(entry -> entry.name().equals(name))) {
+        if (byDigest().values().stream().anyMatch(entry -> entry.name().equals(name))) {
             throw new IllegalArgumentException(
                     "there is an administration key " + name + " already; delete it first, or choose another name");
         }
-        if (byDigest.size() > MOST) {
+        if (byDigest().size() > MOST) {
             throw new IllegalArgumentException("there are " + MOST + " administration keys; delete some first");
         }
         Secret token = new Secret(AccessKeyGenerator.token(random, TOKEN_BYTES));
-        Map<String, Entry> next = new LinkedHashMap<>(byDigest);
-        next.put(digest(token), new Entry(name, role, clock.instant().truncatedTo(ChronoUnit.SECONDS)));
-        store(next);
+        store(name, Optional.of(role + " " + clock.instant().truncatedTo(ChronoUnit.SECONDS) + " " + digest(token)));
         return token;
     }
 
     /** Whether there was such a key; it opens nothing from now on. */
     public synchronized boolean delete(String name) throws IOException {
-        Map<String, Entry> next = new LinkedHashMap<>(byDigest);
-        if (name.equals(OWNER) || !next.values().removeIf(entry -> entry.name().equals(name))) {
+        if (list().stream().noneMatch(entry -> entry.name().equals(name))) {
             return false;
         }
-        store(next);
+        store(name, Optional.empty());
         return true;
     }
 
-    private void store(Map<String, Entry> next) throws IOException {
-        PrivateFile.write(file, next.entrySet().stream().filter(key -> !key.getValue().name().equals(OWNER))
-                .map(key -> "%s %s %s %s%n".formatted(key.getValue().name(), key.getValue().role(),
-                        key.getValue().created(), key.getKey()))
-                .collect(Collectors.joining()));
-        byDigest = next;
+    private void store(String name, Optional<String> key) throws IOException {
+        try {
+            store.write(name, key);
+        } finally {
+            readAgain();
+        }
     }
 
     /** Tokens are random and long, so a plain digest cannot be turned back, and looking one up tells nothing by its time. */

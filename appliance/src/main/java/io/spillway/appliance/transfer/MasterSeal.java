@@ -6,19 +6,16 @@ import java.util.Optional;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.directory.SealedSecret;
-import io.spillway.transfer.job.JobStore;
 
 /** Seals text with the master key, as text. */
-public record MasterSeal(MasterKey key) implements JobStore.Seal {
+public record MasterSeal(MasterKey key) {
     /** The nonce and the tag of AES-GCM. */
     private static final int MIN_SEALED = 28;
 
-    @Override
     public String seal(String secret, String purpose) {
         return Base64.getEncoder().encodeToString(key.seal(new Secret(secret), purpose).bytes());
     }
 
-    @Override
     public Optional<String> open(String sealed, String purpose) {
         try {
             return Optional.of(Base64.getDecoder().decode(sealed)).filter(bytes -> bytes.length >= MIN_SEALED)

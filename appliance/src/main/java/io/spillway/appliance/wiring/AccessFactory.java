@@ -1,17 +1,18 @@
 package io.spillway.appliance.wiring;
 
-import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.credentials.AdminKeyRows;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedTexts;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.CredentialsException;
@@ -44,8 +45,10 @@ final class AccessFactory {
 
     @Singleton
     AdminKeys adminKeys(NodeFactory.RootAccess root, ClusterMembership membership, MasterKey master,
-            AccountKeys accountKeys) throws CredentialsException, IOException {
-        AdminKeys adminKeys = AdminKeys.open(configuration.node().data(), root.adminToken(), random, clock);
+            AccountKeys accountKeys, SealedTexts texts) throws CredentialsException {
+        var rows = new AdminKeyRows(new AdminKeys.KeyFile(configuration.node().data()), membership, texts);
+        var adminKeys = new AdminKeys(rows, root.adminToken(), random, clock);
+        membership.onHeartbeat(rows::migrate);
         membership.whenFilesChange(() -> {
             master.readAgain();
             accountKeys.readAgain();

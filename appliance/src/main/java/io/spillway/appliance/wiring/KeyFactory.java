@@ -4,20 +4,21 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.StartException;
-import io.spillway.appliance.transfer.MasterSeal;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
-import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.account.SealedTexts;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.state.SecretStore;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.SealedSites;
@@ -94,28 +95,24 @@ final class KeyFactory {
     }
 
     @Singleton
-    ChannelStore alertChannels(MasterKey master) {
-        return new ChannelStore(directory.texts(), master);
+    SealedTexts sealedTexts(MasterKey master) {
+        return new SealedTexts(directory.texts(), master);
     }
 
     @Singleton
-    JobStore transferRecords(MasterKey master) {
-        return new JobStore(directory.texts(), new MasterSeal(master));
+    ChannelStore alertChannels(SealedTexts texts) {
+        return new ChannelStore(texts);
     }
 
     @Singleton
-    MasterKeyRotation masterKeyRotation(MasterKey master, SealedAccessKeys keys, SealedTargets targets,
-            SealedWebhooks webhooks, SealedSites sites, JobStore transfers, SealedIdentities identities,
-            SealedFunctions functions,
-            AccountKeys accounts, ChannelStore channels,
-            ClusterMembership membership) throws IOException {
-        var rotation = new MasterKeyRotation(master, keys, targets, webhooks, sites, () -> {
-            sealAgain(transfers);
-            identities.sealAgain();
-            functions.sealAgain();
-            channels.sealAgain();
-        },
-                accounts, renewedWith(membership));
+    JobStore transferRecords(SealedTexts texts) {
+        return new JobStore(texts);
+    }
+
+    @Singleton
+    MasterKeyRotation masterKeyRotation(MasterKey master, List<SecretStore> stores, AccountKeys accounts,
+            ClusterMembership membership) {
+        var rotation = new MasterKeyRotation(master, stores, accounts, renewedWith(membership));
         rotation.resume();
         return rotation;
     }
@@ -132,14 +129,6 @@ final class KeyFactory {
             return true;
         } catch (IllegalStateException _) {
             return false;
-        }
-    }
-
-    private static void sealAgain(JobStore transfers) throws IOException {
-        try {
-            transfers.sealAgain();
-        } catch (ObjectStoreException e) {
-            throw new IOException("the credentials of imports cannot be re-encrypted: " + e.getMessage(), e);
         }
     }
 

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.MasterKeySource;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.StatePlace;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import org.slf4j.Logger;
@@ -27,7 +29,11 @@ import org.slf4j.LoggerFactory;
 final class SecretReplication {
     private static final Logger LOG = LoggerFactory.getLogger(SecretReplication.class);
     private static final String MASTER_KEY = "master.key";
-    private static final List<String> NAMES = List.of(MASTER_KEY, "credentials", "admin-token", SecretFiles.ADMIN_KEYS);
+    private static final List<String> NAMES = Stream.of(StateKind.values())
+            .flatMap(kind -> kind.place() instanceof StatePlace.DataFiles(boolean shared, var names) && shared
+                    ? names.stream()
+                    : Stream.<String>empty())
+            .toList();
     private static final int LARGEST = 1 << 20;
 
     private final Path data;
@@ -39,7 +45,7 @@ final class SecretReplication {
     }
 
     byte[] read() throws IOException {
-        List<Path> files = new ArrayList<>(NAMES.stream().map(data::resolve).filter(Files::exists).toList());
+        List<Path> files = new ArrayList<>(NAMES.stream().map(data::resolve).filter(Files::isRegularFile).toList());
         files.addAll(encryption());
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(all);

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.cluster.account.MasterKey;
+import io.spillway.cluster.account.SealedTexts;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.tier.alarm.Alarm;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class AlertsTest implements Alerts.Source {
     private final KeptTexts texts = new KeptTexts.InMemoryTexts();
     private final List<String> received = new CopyOnWriteArrayList<>();
@@ -52,7 +54,8 @@ class AlertsTest implements Alerts.Source {
             exchange.close();
         });
         chat.start();
-        store = new ChannelStore(texts, MasterKey.load(folder.resolve("master.key"), true, new SecureRandom()));
+        store = new ChannelStore(
+                new SealedTexts(texts, MasterKey.load(folder.resolve("master.key"), true, new SecureRandom())));
         restart();
         alerts.put(channel(true));
     }

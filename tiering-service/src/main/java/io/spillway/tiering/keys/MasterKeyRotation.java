@@ -2,12 +2,11 @@ package io.spillway.tiering.keys;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.account.MasterKey;
-import io.spillway.cluster.account.SealedAccessKeys;
-import io.spillway.cluster.registry.SealedSites;
-import io.spillway.cluster.registry.SealedTargets;
-import io.spillway.cluster.registry.SealedWebhooks;
+import io.spillway.cluster.api.state.SecretStore;
+import io.spillway.cluster.api.state.StateKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,10 +73,17 @@ public final class MasterKeyRotation {
         void sealAgain() throws IOException;
     }
 
-    public MasterKeyRotation(MasterKey master, SealedAccessKeys accessKeys, SealedTargets targets,
-            SealedWebhooks webhooks, SealedSites sites, Sealed settings, AccountKeys accounts, Others others) {
-        this(master, accounts, List.of(accessKeys::sealAgain, targets::sealAgain, webhooks::sealAgain,
-                sites::sealAgain, settings, accounts::sealAgain), others);
+    /** @throws IllegalStateException if a sealed kind of the catalogue has no store, since a rotation would destroy it */
+    public MasterKeyRotation(MasterKey master, List<SecretStore> stores, AccountKeys accounts, Others others) {
+        this(master, accounts,
+                Stream.<Sealed>concat(stores.stream().map(store -> store::sealAgain), Stream.of(accounts::sealAgain))
+                        .toList(),
+                others);
+        List<StateKind> missing = StateKind.where(kind -> kind.isSealed() && kind != StateKind.ENCRYPTION_KEYS
+                && stores.stream().noneMatch(store -> store.sealedKinds().contains(kind)));
+        if (!missing.isEmpty()) {
+            throw new IllegalStateException("no store re-encrypts " + missing);
+        }
     }
 
     MasterKeyRotation(MasterKey master, AccountKeys accounts, List<Sealed> sealed, Others others) {

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.SealedAccessKeys;
+import io.spillway.cluster.account.SealedFunctions;
+import io.spillway.cluster.account.SealedIdentities;
+import io.spillway.cluster.account.SealedTexts;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
@@ -145,8 +148,11 @@ class MasterKeyRotationTest {
         targets = SealedTargets.open(directory, directory::targets, master);
         webhooks = SealedWebhooks.open(directory, master);
         accounts = AccountKeys.open(folder, master, new SecureRandom(), Clock.systemUTC());
-        renewal = new MasterKeyRotation(master, accessKeys, targets, webhooks, SealedSites.open(directory, master),
-                () -> {}, accounts, others);
+        renewal = new MasterKeyRotation(master,
+                List.of(accessKeys, targets, webhooks, SealedSites.open(directory, master),
+                        new SealedIdentities(directory, master), new SealedFunctions(directory, master),
+                        new SealedTexts(directory.texts(), master)),
+                accounts, others);
     }
 
     @AfterEach

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.job.JobText.Words;
@@ -21,24 +22,15 @@ public final class JobStore {
     public static final int MAX_LISTED = 5000;
     private static final int PAGE_CHARS = 16 << 10;
     private static final int MAX_DETAIL = 500;
-    private static final String JOB = "transfer/";
-    private static final String FINDINGS = "transfer-findings/";
-    private static final String CREDENTIALS = "transfer-credentials/";
+    private static final String JOB = StateKind.TRANSFERS.prefix();
+    private static final String FINDINGS = StateKind.TRANSFER_FINDINGS.prefix();
+    private static final String CREDENTIALS = StateKind.TRANSFER_CREDENTIALS.prefix();
 
     private final KeptTexts texts;
-    private final Seal seal;
 
-    /** Encrypts with the master key. */
-    public interface Seal {
-        String seal(String secret, String purpose);
-
-        /** Empty if it was sealed with another key, or for another purpose. */
-        Optional<String> open(String sealed, String purpose);
-    }
-
-    public JobStore(KeptTexts texts, Seal seal) {
+    /** @param texts must seal the secret kinds */
+    public JobStore(KeptTexts texts) {
         this.texts = texts;
-        this.seal = seal;
     }
 
     /** Newest first. */
@@ -115,28 +107,18 @@ public final class JobStore {
     synchronized void saveCredentials(String id, Map<String, String> credentials) throws ObjectStoreException {
         String text = credentials.entrySet().stream().map(entry -> JobText.line(entry.getKey(), entry.getValue()))
                 .collect(Collectors.joining("\n"));
-        texts.keep(CREDENTIALS + id, seal.seal(text, CREDENTIALS + id));
+        texts.keep(CREDENTIALS + id, text);
     }
 
     /** Empty if there are none, or if the master key does not open them, as after a restore. */
     Map<String, String> credentials(String id) {
-        return texts.find(CREDENTIALS + id).flatMap(sealed -> seal.open(sealed, CREDENTIALS + id)).orElse("").lines()
+        return texts.find(CREDENTIALS + id).orElse("").lines()
                 .map(Words::of).collect(Collectors.toMap(line -> line.text(0), line -> line.text(1)));
     }
 
     private synchronized void removeCredentials(String id) throws ObjectStoreException {
         if (texts.find(CREDENTIALS + id).isPresent()) {
             texts.forget(CREDENTIALS + id);
-        }
-    }
-
-    /** Seals all credentials with the current master key. */
-    public synchronized void sealAgain() throws ObjectStoreException {
-        for (Map.Entry<String, String> text : texts.all(CREDENTIALS).entrySet()) {
-            Optional<String> secret = seal.open(text.getValue(), text.getKey());
-            if (secret.isPresent()) {
-                texts.keep(text.getKey(), seal.seal(secret.get(), text.getKey()));
-            }
         }
     }
 }

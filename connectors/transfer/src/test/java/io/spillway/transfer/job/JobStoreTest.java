@@ -30,7 +30,7 @@ class JobStoreTest {
             found COPY SYMBOLIC_LINK 1""";
 
     private final KeptTexts texts = new KeptTexts.InMemoryTexts();
-    private final JobStore store = new JobStore(texts, null);
+    private final JobStore store = new JobStore(texts);
 
     @Test
     void aStoredJobIsReadAndWrittenUnchanged() {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -18,6 +19,8 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.SecretStore;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.NamespaceCommand.AddAccessKey;
@@ -32,7 +35,7 @@ import io.spillway.cluster.directory.namespace.NamespaceFile.SealedKey;
 import org.jspecify.annotations.Nullable;
 
 /** Access keys, stored sealed in the directory and held open in memory, since every request asks for one. */
-public final class SealedAccessKeys implements AccessKeyRegister {
+public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     /** Far more than people look after; each takes about half a KB of memory. */
     private static final int MOST = 10_000;
     /** About 100 bytes each, and an entry of the small profile's log has room for 256 KiB. */
@@ -96,7 +99,12 @@ public final class SealedAccessKeys implements AccessKeyRegister {
                 key.entry().rights());
     }
 
-    /** Seals every secret anew, after the master key was renewed. */
+    @Override
+    public Set<StateKind> sealedKinds() {
+        return Set.of(StateKind.ACCESS_KEYS);
+    }
+
+    @Override
     public synchronized void sealAgain() {
         Map<String, SealedSecret> batch = new HashMap<>();
         for (OpenKey each : List.copyOf(keys.now().values())) {

@@ -1,28 +1,28 @@
 package io.spillway.cluster.account;
 
 import java.io.IOException;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.FunctionRows;
+import io.spillway.cluster.api.state.SecretStore;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.ChangeFunctions;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 
 /** The rows of functions in the directory. Records are sealed, since their environment may hold secrets. */
-public final class SealedFunctions implements FunctionRows {
+public final class SealedFunctions implements FunctionRows, SecretStore {
     private final DirectoryEngine directory;
     private final MasterKey master;
 
@@ -60,9 +60,7 @@ public final class SealedFunctions implements FunctionRows {
         String row = ChangeFunctions.PREFIX + name;
         try {
             return directory.texts().find(row)
-                    .map(value -> isModule(name)
-                            ? value
-                            : master.open(new SealedSecret(Base64.getDecoder().decode(value)), row).reveal());
+                    .map(value -> SealedTexts.open(master, row, value));
         } catch (DamagedRowException | IllegalStateException e) {
             throw new ObjectStoreException.Damaged("the row " + row + " cannot be read: " + e.getMessage());
         }
@@ -114,7 +112,12 @@ public final class SealedFunctions implements FunctionRows {
                 .applied();
     }
 
-    /** Re-encrypts every record after a rotation of the master key. */
+    @Override
+    public Set<StateKind> sealedKinds() {
+        return Set.of(StateKind.FUNCTIONS);
+    }
+
+    @Override
     public synchronized void sealAgain() throws IOException {
         try {
             for (String name : names("")) {
@@ -130,10 +133,9 @@ public final class SealedFunctions implements FunctionRows {
 
     private Map<String, String> seal(AccountName account, Map<String, String> rows) {
         Map<String, String> sealed = new HashMap<>(rows);
-        sealed.replaceAll((id, value) -> value.isEmpty() || id.startsWith(MODULE)
+        sealed.replaceAll((id, value) -> value.isEmpty()
                 ? value
-                : Base64.getEncoder().encodeToString(
-                        master.seal(new Secret(value), ChangeFunctions.PREFIX + account + "/" + id).bytes()));
+                : SealedTexts.seal(master, ChangeFunctions.PREFIX + account + "/" + id, value));
         return sealed;
     }
 

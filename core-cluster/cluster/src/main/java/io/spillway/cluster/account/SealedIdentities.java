@@ -2,7 +2,6 @@ package io.spillway.cluster.account;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,23 +13,24 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.SecretStore;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.namespace.IdentityRows;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
+
 /**
  * The IAM documents of each account, sealed in the directory, which does not interpret them. Any node may write: a change names the
  * account's revision that it was computed from, and is refused if another change came first.
  */
-public final class SealedIdentities {
+public final class SealedIdentities implements SecretStore {
     /** In UTF-8. Sealed, it fits a log entry of the small profile. */
     public static final int MAX_DOCUMENT_BYTES = 96 << 10;
     private static final int MAX_BATCH_CHARACTERS = 160 << 10;
@@ -98,7 +98,7 @@ public final class SealedIdentities {
         String prefix = IdentityRows.documents(account);
         Map<String, String> documents = new TreeMap<>();
         directory.texts().all(prefix).forEach((name, sealed) -> documents.put(name.substring(prefix.length()),
-                master.open(new SealedSecret(Base64.getDecoder().decode(sealed)), name).reveal()));
+                SealedTexts.open(master, name, sealed)));
         return documents;
     }
 
@@ -135,8 +135,7 @@ public final class SealedIdentities {
             String id = document.getKey();
             String sealed = document.getValue().isEmpty()
                     ? ""
-                    : Base64.getEncoder().encodeToString(
-                            master.seal(new Secret(document.getValue()), IdentityRows.documents(account) + id).bytes());
+                    : SealedTexts.seal(master, IdentityRows.documents(account) + id, document.getValue());
             if (id.length() + sealed.length() > room) {
                 batches.add(new HashMap<>());
                 room = MAX_BATCH_CHARACTERS;
@@ -147,7 +146,12 @@ public final class SealedIdentities {
         return batches;
     }
 
-    /** Re-encrypts every document after a rotation of the master key. */
+    @Override
+    public Set<StateKind> sealedKinds() {
+        return Set.of(StateKind.IDENTITIES);
+    }
+
+    @Override
     public void sealAgain() throws IOException {
         for (AccountName account : revisions().keySet()) {
             update(account, documents -> documents);

@@ -4,6 +4,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,6 +15,8 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.state.SecretStore;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Remembered;
@@ -25,7 +28,7 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
  * The other site, stored in the directory with its secret sealed, and held open in memory, since each write asks for the role. Every node
  * can ask, and the one that leads makes the changes.
  */
-public final class SealedSites {
+public final class SealedSites implements SecretStore {
     private static final String PURPOSE = "the other site";
     /** In no address. */
     private static final String BETWEEN_ENDPOINTS = " ";
@@ -163,7 +166,12 @@ public final class SealedSites {
         }
     }
 
-    /** Seals the secret anew, after the master key was renewed. */
+    @Override
+    public Set<StateKind> sealedKinds() {
+        return Set.of(StateKind.PAIRING, StateKind.NAMESPACE_PAIRINGS);
+    }
+
+    @Override
     public void sealAgain() {
         long _ = leading();
         paired().forEach(each -> in(each).change(same -> same));

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -12,6 +13,8 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.state.SecretStore;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.NamespaceCommand.PutTarget;
 import io.spillway.cluster.directory.NamespaceCommand.RemoveTarget;
@@ -20,7 +23,7 @@ import io.spillway.cluster.directory.Remembered;
 import io.spillway.cluster.directory.SealedTarget;
 
 /** Targets, stored in the directory with their credentials sealed and held open in memory. */
-public final class SealedTargets implements TargetRecords {
+public final class SealedTargets implements TargetRecords, SecretStore {
     private final Directory directory;
     private final MasterKey master;
     /** As many as there are targets. */
@@ -58,7 +61,12 @@ public final class SealedTargets implements TargetRecords {
                 target.settings(), eachFor(target.name(), target.credentials(), master::open));
     }
 
-    /** Seals every credential anew, after the master key was renewed. */
+    @Override
+    public Set<StateKind> sealedKinds() {
+        return Set.of(StateKind.TARGET_CREDENTIALS);
+    }
+
+    @Override
     public void sealAgain() {
         putting.lock();
         try {

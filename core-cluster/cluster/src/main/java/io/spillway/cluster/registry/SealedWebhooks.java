@@ -3,6 +3,7 @@ package io.spillway.cluster.registry;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
@@ -11,6 +12,8 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.state.SecretStore;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.NamespaceCommand.NoteMissed;
 import io.spillway.cluster.directory.NamespaceCommand.PutWebhook;
@@ -21,7 +24,7 @@ import io.spillway.cluster.directory.SealedWebhook;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 
 /** Webhooks, stored in the directory with their addresses and tokens sealed, and held open in memory. */
-public final class SealedWebhooks {
+public final class SealedWebhooks implements SecretStore {
     private final DirectoryEngine directory;
     private final MasterKey master;
     /** As many as there are webhooks. */
@@ -113,7 +116,12 @@ public final class SealedWebhooks {
         }
     }
 
-    /** Seals every address and token anew, after the master key was renewed. */
+    @Override
+    public Set<StateKind> sealedKinds() {
+        return Set.of(StateKind.WEBHOOKS);
+    }
+
+    @Override
     public void sealAgain() {
         changing.lock();
         try {

@@ -114,7 +114,8 @@ public final class StoredPolicies implements PolicyRecords {
 
     @Override
     public void record(PolicyRunRecord run) {
-        Outcome.Applied _ = propose(run.policy(), new RecordRun(run));
+        Outcome.Applied _ = directory.proposeHere(directory.term(), new RecordRun(run))
+                .appliedTo("policy " + run.policy(), "changed");
     }
 
     private Outcome.Applied propose(String policy, NamespaceCommand command) {

@@ -9,7 +9,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
  * Small texts by name, in which work keeps how far it is. All nodes of an appliance have them, so that another one can go on with
- * the work. Each fits one log entry, and none is written many times a second.
+ * the work. Each fits one log entry, and none is written many times a second. The directory accepts only the names that
+ * {@link io.spillway.cluster.api.state.StateKind} declares, and from the nodes that it names.
  */
 public interface KeptTexts {
     Optional<String> find(String name);
@@ -22,6 +23,15 @@ public interface KeptTexts {
 
     /** Forgets a text, if there is one. */
     void forget(String name) throws ObjectStoreException;
+
+    /** Keeps a text, or forgets it if there is none. */
+    default void put(String name, Optional<String> text) throws ObjectStoreException {
+        if (text.isPresent()) {
+            keep(name, text.get());
+        } else {
+            forget(name);
+        }
+    }
 
     /** For as long as the process lives. */
     final class InMemoryTexts implements KeptTexts {

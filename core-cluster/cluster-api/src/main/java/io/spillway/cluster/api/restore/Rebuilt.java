@@ -13,6 +13,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.api.state.StateKind;
 
 /**
  * What a rebuild has made, and what it could not make.
@@ -62,12 +63,15 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
      *
      * @param accessKeys by their ids
      * @param targets their settings by their names; those without credentials stay
+     * @param kinds every sealed kind of which the backup had something
      */
-    public record Dropped(List<String> accessKeys, SortedMap<String, Map<String, String>> targets) {
-        public static final Dropped NOTHING = new Dropped(List.of(), new TreeMap<>());
+    public record Dropped(List<String> accessKeys, SortedMap<String, Map<String, String>> targets,
+            List<StateKind> kinds) {
+        public static final Dropped NOTHING = new Dropped(List.of(), new TreeMap<>(), List.of());
 
         public Dropped {
             accessKeys = List.copyOf(accessKeys);
+            kinds = List.copyOf(kinds);
             targets = Collections.unmodifiableSortedMap(new TreeMap<>(targets));
         }
     }

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand.KeepSetting;
 import io.spillway.cluster.directory.Outcome;
 
@@ -28,11 +29,23 @@ final class DirectoryTexts implements KeptTexts {
 
     @Override
     public void keep(String name, String text) throws ObjectStoreException {
-        Outcome.Applied _ = router.propose(new KeepSetting(name, Optional.of(text))).applied();
+        put(name, Optional.of(text));
     }
 
     @Override
     public void forget(String name) throws ObjectStoreException {
-        Outcome.Applied _ = router.propose(new KeepSetting(name, Optional.empty())).applied();
+        put(name, Optional.empty());
+    }
+
+    @Override
+    public void put(String name, Optional<String> text) throws ObjectStoreException {
+        StateKind kind = StateKind.ofRow(name)
+                .orElseThrow(() -> new IllegalArgumentException("StateKind does not declare the row " + name));
+        var command = new KeepSetting(name, text);
+        Outcome outcome = switch (kind.rows().writer()) {
+            case LEADER -> router.proposeHere(router.root().term(), command);
+            case ANY_NODE -> router.propose(command);
+        };
+        Outcome.Applied _ = outcome.applied();
     }
 }

@@ -68,6 +68,11 @@ public abstract sealed class RootQueries implements Directory permits BucketQuer
         return router.namespace().identityStamp();
     }
 
+    /** Replaced whenever a bucket comes or goes, or a setting changes that a second site would receive. */
+    public Object settingsStamp() {
+        return router.namespace().settingsStamp();
+    }
+
     public Object functionStamp() {
         return router.namespace().functionStamp();
     }

@@ -8,6 +8,7 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.sqlite.Database;
+
 /** The IAM documents of accounts, as rows of the table {@code setting}; see docs/formats/identities.md. */
 public final class IdentityRows {
     /** Followed by the account. */
@@ -42,9 +43,5 @@ public final class IdentityRows {
 
     static void remove(Database file, AccountName account) {
         file.update("DELETE FROM setting WHERE name=? OR name GLOB ?", REVISIONS + account, documents(account) + "*");
-    }
-
-    static void removeAll(Database file) {
-        file.update("DELETE FROM setting WHERE name GLOB 'iam/*'");
     }
 }

@@ -9,6 +9,7 @@ import io.spillway.cluster.api.change.NamespaceLog.Entry;
 import io.spillway.cluster.api.change.NamespaceLog.Entry.Kind;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.registry.PolicyRecords.LifecyclePause;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -26,6 +27,11 @@ final class NamespaceChanges {
                     origin.by());
             file.update("DELETE FROM change WHERE position<=?", position - NamespaceLog.KEPT);
         });
+    }
+
+    static boolean changesSettings(NamespaceCommand command) {
+        return thing(command).isPresent() || command instanceof NamespaceCommand.KeepSetting(String name, var _)
+                && StateKind.ofRow(name).filter(kind -> kind.site().isSetting()).isPresent();
     }
 
     private static Optional<Thing> thing(NamespaceCommand command) {

@@ -1,45 +1,67 @@
 package io.spillway.cluster.directory.namespace;
 
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.function.Function;
 
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.StatePlace;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Reduces a copy of {@code directory.db} to one namespace, for a backup in a target of that namespace. */
+/**
+ * Reduces a copy of {@code directory.db} to what the catalogue assigns to one namespace, for a backup in a target of that namespace.
+ * Undeclared rows and tables are emptied, since they may be another tenant's.
+ */
 public final class NamespaceExtract {
-    /** The column with a qualified name, by table. A table that is named nowhere here is emptied. */
-    private static final Map<String, String> OWNERS = Map.ofEntries(Map.entry("meta1", "account"),
-            Map.entry("incarnation", "account"), Map.entry("account", "name"), Map.entry("usage", "account"),
-            Map.entry("account_limit", "account"), Map.entry("account_total", "account"),
-            Map.entry("access_key", "account"), Map.entry("target", "name"),
-            Map.entry("webhook", "name"), Map.entry("missed", "webhook"), Map.entry("policy", "name"),
-            Map.entry("policy_in_force", "name"), Map.entry("policy_run", "name"));
-    private static final Set<String> SHARED = Set.of("namespace", "meta0", "setting", "lifecycle_pause");
-
     private NamespaceExtract() {}
 
     public static void reduce(Path copy, NamespaceName namespace) {
-        String names = namespace.prefix() + "*";
         try (Database file = Database.open(copy, NamespaceSchema.FORMAT)) {
-            // Triggers of other tables write to account_total, so it comes last.
-            for (String table : file.all(
-                    "SELECT name FROM sqlite_schema WHERE type='table' ORDER BY name='account_total'",
-                    row -> row.text(1))) {
-                if (OWNERS.containsKey(table)) {
-                    file.update("DELETE FROM " + table + " WHERE " + OWNERS.get(table) + " NOT GLOB ?", names);
-                } else if (!SHARED.contains(table)) {
-                    file.update("DELETE FROM " + table);
-                }
-            }
+            file.update("BEGIN IMMEDIATE");
+            // Pauses refer to buckets, and triggers of other tables write to account_total.
+            file.all(
+                    "SELECT name FROM sqlite_schema WHERE type='table' ORDER BY name='account_total', name='lifecycle_pause'",
+                    row -> row.text(1))
+                    .forEach(table -> reduce(file, table, namespace));
+            file.update("COMMIT");
+            // Deleted rows would stay readable in free pages.
+            file.update("VACUUM");
+        }
+    }
+
+    private static void reduce(Database file, String table, NamespaceName namespace) {
+        String names = namespace.prefix() + "*";
+        if (table.equals("setting")) {
+            RegistryRows.settingNames(file, "").forEach(row -> reduceRow(file, row, namespace));
+        } else if (table.equals("lifecycle_pause")) {
+            // A pause names an account, a bucket, or neither; then it covers every namespace.
             file.update("""
                     DELETE FROM lifecycle_pause WHERE account<>'' AND account NOT GLOB ?
                       OR container<>'' AND container NOT IN (SELECT ref FROM meta1)""", names);
-            file.update("DELETE FROM setting WHERE name NOT IN (?,?) AND name NOT GLOB ?",
-                    NamespaceTable.SETTINGS + namespace, NamespaceTable.SITES + namespace, "*/" + names);
-            // Deleted rows would stay readable in free pages.
-            file.update("VACUUM");
+        } else if (hasOwner(table, StatePlace.Owner.NAME)) {
+            String column = file.one("SELECT name FROM pragma_table_info(?) WHERE name IN ('account','webhook')",
+                    row -> row.text(1), table).orElse("name");
+            file.update("DELETE FROM " + table + " WHERE " + column + " NOT GLOB ?", names);
+        } else if (!hasOwner(table, StatePlace.Owner.ALL)) {
+            file.update("DELETE FROM " + table);
+        }
+    }
+
+    private static boolean hasOwner(String table, StatePlace.Owner owner) {
+        return !StateKind.where(kind -> kind.place() instanceof StatePlace.Tables tables && tables.owner() == owner
+                && tables.names().contains(table)).isEmpty();
+    }
+
+    /** Reads without checksums, so that another tenant's damaged row stops no backup. */
+    private static void reduceRow(Database file, String row, NamespaceName namespace) {
+        Function<String, Optional<String>> values = name -> file.one("SELECT value FROM setting WHERE name=?",
+                found -> found.text(1), name);
+        Optional<String> value = values.apply(row);
+        Optional<String> part = StateKind.ofRow(row)
+                .flatMap(kind -> kind.rows().partOf(namespace, row, value.orElse(""), values));
+        if (!part.equals(value)) {
+            RegistryCommands.keep(file, row, part);
         }
     }
 }

@@ -27,6 +27,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.PolicyRunRecord;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.OpenUploads;
@@ -68,6 +69,7 @@ public final class NamespaceFile implements AutoCloseable {
     private volatile Object identityStamp = new Object();
     private volatile Object functionStamp = new Object();
     private volatile Object bucketStamp = new Object();
+    private volatile Object settingsStamp = new Object();
 
     private NamespaceFile(LoggedFile file, InstantSource clock) {
         this.file = file;
@@ -110,6 +112,10 @@ public final class NamespaceFile implements AutoCloseable {
 
     public Object bucketStamp() {
         return bucketStamp;
+    }
+
+    public Object settingsStamp() {
+        return settingsStamp;
     }
 
     /** The format level of the appliance. */
@@ -166,6 +172,10 @@ public final class NamespaceFile implements AutoCloseable {
             if (operations.stream()
                     .anyMatch(operation -> operation.command() instanceof NamespaceCommand.OfNamespace)) {
                 namespaces = NamespaceTable.all(database, this::tell);
+            }
+            if (operations.stream()
+                    .anyMatch(operation -> NamespaceChanges.changesSettings((NamespaceCommand) operation.command()))) {
+                settingsStamp = new Object();
             }
             level = NamespaceSchema.FORMAT.levelOf(database);
             file.committed(position.index());
@@ -375,11 +385,8 @@ public final class NamespaceFile implements AutoCloseable {
 
     /** Whether anything stands here that only the master key opens. */
     public boolean holdsSecrets() {
-        return read(database -> database.one("""
-                SELECT EXISTS (SELECT 1 FROM access_key) OR EXISTS (SELECT 1 FROM target WHERE secrets > 0)
-                  OR EXISTS (SELECT 1 FROM webhook) OR EXISTS (SELECT 1 FROM site)
-                  OR EXISTS (SELECT 1 FROM setting WHERE name GLOB 'namespace-site/*')""",
-                row -> row.integer(1) == 1)).orElseThrow();
+        return read(database -> StateKind.where(StateKind::isSealed).stream()
+                .anyMatch(kind -> CataloguedRows.exist(database, kind)));
     }
 
     /** The limits that an account has of its own. */

@@ -16,6 +16,8 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
@@ -24,7 +26,6 @@ import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.directory.topology.GroupMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,13 +141,16 @@ public final class NamespaceRefit implements AutoCloseable {
         return RegistryRows.targets(file);
     }
 
-    /** Removes access keys, IAM entities and functions, which nobody can decrypt, and returns the keys' IDs. */
-    public List<String> dropKeys() {
-        List<String> ids = keys().stream().map(NamespaceFile.SealedKey::id).toList();
-        file.update("DELETE FROM access_key");
-        IdentityRows.removeAll(file);
-        file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceCommand.ChangeFunctions.PREFIX + "*");
-        return ids;
+    /** Removes what only the lost master key opens, except what has to stay so that access stays closed. */
+    public Rebuilt.Dropped dropSecrets() {
+        SortedMap<String, Map<String, String>> settings = new TreeMap<>();
+        targets().stream().filter(target -> !target.credentials().isEmpty())
+                .forEach(target -> settings.put(target.name(), target.settings()));
+        var dropped = new Rebuilt.Dropped(keys().stream().map(NamespaceFile.SealedKey::id).toList(), settings,
+                StateKind.where(kind -> kind.isSealed() && CataloguedRows.exist(file, kind)));
+        dropped.kinds().stream().filter(kind -> kind.restore() != StateKind.Restore.RESTORED_CLOSED)
+                .forEach(kind -> CataloguedRows.delete(file, kind));
+        return dropped;
     }
 
     /** Has the node take no writes, if there is another site: that one may have more than the backup. */
@@ -155,26 +159,10 @@ public final class NamespaceRefit implements AutoCloseable {
                 NamespaceCommand.pairing(namespace, Optional.of(site.in(SealedSite.Role.RESTORED))), 0));
     }
 
-    /** Removes all webhooks, whose addresses nobody can open. */
-    public void dropWebhooks() {
-        file.update("DELETE FROM webhook");
-        file.update("DELETE FROM site");
-        file.update("DELETE FROM setting WHERE name GLOB ?", NamespaceTable.SITES + "*");
-    }
-
-    /** Removes targets with credentials, which nobody can open, and answers their settings by their names. */
-    public SortedMap<String, Map<String, String>> dropTargets() {
-        SortedMap<String, Map<String, String>> settings = new TreeMap<>();
-        targets().stream().filter(target -> !target.credentials().isEmpty())
-                .forEach(target -> settings.put(target.name(), target.settings()));
-        file.update("DELETE FROM target WHERE secrets>0");
-        return settings;
-    }
-
     /** Ends the work: no entry of a log has been applied, and the next term is above this one and the file's own. */
     public void commit(long term) {
-        // The restored node holds every bucket in its root group.
-        file.update("DELETE FROM setting WHERE name GLOB ?", GroupMap.PREFIX + "*");
+        StateKind.where(kind -> kind.restore() == StateKind.Restore.RESET)
+                .forEach(kind -> CataloguedRows.delete(file, kind));
         file.update("UPDATE namespace SET applied_term=?, applied_index=?, term=max(term,?)",
                 LogPosition.START.term(), LogPosition.START.index(), term);
         file.update("COMMIT");

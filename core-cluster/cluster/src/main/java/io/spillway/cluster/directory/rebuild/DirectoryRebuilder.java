@@ -272,10 +272,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
                 namespace.fence();
                 yield Rebuilt.Dropped.NOTHING;
             }
-            case Secrets.Dropped _ -> {
-                namespace.dropWebhooks();
-                yield new Rebuilt.Dropped(namespace.dropKeys(), namespace.dropTargets());
-            }
+            case Secrets.Dropped _ -> namespace.dropSecrets();
         };
     }
 

@@ -27,6 +27,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ThreeDirectoriesTest {
     private static final AccountName ACCOUNT = new AccountName("default");
@@ -452,5 +454,20 @@ class ThreeDirectoriesTest {
             assertThat(leader.engine().propose(writes.inline(bucket, "key", 100))).isInstanceOf(Outcome.Written.class);
             assertHas(follower, bucket, List.of("key"));
         }
+    }
+
+    @Test
+    void onlyTheLeaderWritesACheckpointAndNobodyAnUndeclaredRow() throws Exception {
+        three(MUCH);
+        Node leader = nodes.leader();
+        KeptTexts stale = (leader == a ? b : a).engine().texts();
+        KeptTexts current = leader.engine().texts();
+        current.keep("recall/1", "state=CANCELLED");
+
+        assertThatThrownBy(() -> stale.keep("recall/1", "state=RUNNING")).hasMessageContaining("leader");
+        assertThatThrownBy(() -> stale.forget("recall/1")).hasMessageContaining("leader");
+        assertThat(current.find("recall/1")).contains("state=CANCELLED");
+        stale.keep("sweep/its-own-volume", "done");
+        assertThatThrownBy(() -> current.keep("surprise/1", "x")).hasMessageContaining("StateKind");
     }
 }

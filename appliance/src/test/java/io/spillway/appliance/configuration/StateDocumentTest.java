@@ -1,0 +1,56 @@
+package io.spillway.appliance.configuration;
+
+import java.io.IOException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.appliance.text.GeneratedDocument;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.StatePlace;
+import org.junit.jupiter.api.Test;
+
+/** Generates the table of {@code docs/state.md} from the catalogue. */
+class StateDocumentTest {
+    @Test
+    void theTableIsTheCatalogue() throws IOException {
+        new GeneratedDocument("state.md", getClass()).checkTable("table of state",
+                "| State | Belongs to | Secret | After a restore | Second site |\n|---|---|---|---|---|\n"
+                        + Stream.of(StateKind.values()).map(StateDocumentTest::row).collect(Collectors.joining()));
+    }
+
+    private static String row(StateKind kind) {
+        String scope = switch (kind.place()) {
+            case StatePlace.BucketTables _ -> "bucket";
+            case StatePlace.DataFiles files -> files.shared() ? "appliance" : "node";
+            case StatePlace.Tables tables -> scope(tables.owner());
+            case StatePlace.Rows rows -> scope(rows.owner());
+        };
+        String secret = switch (kind.secrecy()) {
+            case PLAIN -> "no";
+            case SEALED -> "sealed";
+            case PRIVATE -> "private file";
+        };
+        String restore = switch (kind.restore()) {
+            case RESTORED -> kind.isSealed() ? "restored with the master key" : "restored";
+            case RESTORED_CLOSED -> "restored with the master key; otherwise they refuse requests";
+            case UNLESS_HELD -> "restored, unless a policy holds it";
+            case WRAPPED -> "restored with the recovery key";
+            case RESET -> "reset";
+            case NOT_BACKED_UP -> "not in backups";
+        };
+        String site = switch (kind.site()) {
+            case LOCAL -> "no";
+            case WITH_BUCKET -> "with replicated buckets";
+            case MIRRORED -> "yes, read-only";
+            case COPIED -> "yes; its own win";
+            case WITH_CONSENT -> "with consent";
+            case COUNTERS -> "yes, every 30 seconds";
+        };
+        return "| %S%s | %s | %s | %s | %s |\n".formatted(kind.title().charAt(0), kind.title().substring(1), scope,
+                secret, restore, site);
+    }
+
+    private static String scope(StatePlace.Owner owner) {
+        return owner == StatePlace.Owner.APPLIANCE || owner == StatePlace.Owner.ALL ? "appliance" : "namespace";
+    }
+}

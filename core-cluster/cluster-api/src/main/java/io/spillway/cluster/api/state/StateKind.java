@@ -1,0 +1,272 @@
+package io.spillway.cluster.api.state;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.NamespaceName;
+
+import static io.spillway.cluster.api.state.StatePlace.Owner.ALL;
+import static io.spillway.cluster.api.state.StatePlace.Owner.APPLIANCE;
+import static io.spillway.cluster.api.state.StatePlace.Owner.JOB;
+import static io.spillway.cluster.api.state.StatePlace.Owner.LINE;
+import static io.spillway.cluster.api.state.StatePlace.Owner.NAME;
+import static io.spillway.cluster.api.state.StatePlace.Owner.NAMESPACE;
+import static io.spillway.cluster.api.state.StatePlace.Owner.TRANSFER;
+import static io.spillway.cluster.api.state.StatePlace.Writer.ANY_NODE;
+import static io.spillway.cluster.api.state.StatePlace.Writer.LEADER;
+
+/**
+ * The catalogue of all persistent state. Namespace backups, restore, sealing, key rotation, write fencing, site replication and
+ * {@code docs/state.md} derive from it. The directory refuses to write an undeclared row, but keeps one that a later release wrote.
+ * The names of replicated kinds travel between sites, so they must not change.
+ */
+public enum StateKind {
+    // spotless:off
+    // Buckets.
+    OBJECTS("object metadata, locks, exemptions and last reads",
+            bucket("version", "former", "attributes", "metachunk", "write", "renamed", "file_time", "pack", "proof"),
+            Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
+    INLINE_DATA("data of inline objects",
+            bucket("body"), Secrecy.PLAIN, Restore.UNLESS_HELD, Site.WITH_BUCKET),
+    CHUNKS("data of other objects on volumes",
+            localFiles("volume"), Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.WITH_BUCKET),
+    BUCKET_SETTINGS("bucket settings and lifecycle rules",
+            bucket("container", "tag", "lifecycle", "notification", "setting"),
+            Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
+    BUCKET_WORK("open uploads and moves, garbage, undelete records and divergent writes",
+            bucket("upload", "part", "intent", "cohort", "garbage", "expired", "expiry", "brake", "review",
+                    "divergent", "epoch", "stream", "late", "token"),
+            Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    BUCKET_LOGS("undelivered events, retry records and indexes",
+            bucket("change", "follower", "carried", "operation", "handoff", "fill", "holding", "held", "journal"),
+            Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
+    BUCKETS("bucket names and usage",
+            tables(NAME, "meta1", "incarnation", "usage", "account_total"),
+            Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
+
+    // What the second site receives. A kind follows those that it refers to.
+    ACCOUNTS("accounts",
+            tables(NAME, "account"), Secrecy.PLAIN, Restore.RESTORED, Site.MIRRORED),
+    QUOTAS("account quotas",
+            tables(NAME, "account_limit"), Secrecy.PLAIN, Restore.RESTORED, Site.MIRRORED),
+    FUNCTION_MODULES("function modules",
+            settings(NAME, ANY_NODE, "deployment/*/module/"), Secrecy.PLAIN, Restore.RESTORED, Site.MIRRORED),
+    FUNCTIONS("functions",
+            settings(NAME, ANY_NODE, "deployment/"), Secrecy.SEALED, Restore.RESTORED_CLOSED, Site.MIRRORED),
+    IDENTITIES("IAM users, groups, roles and policies",
+            settings(NAME, ANY_NODE, "iam/document/"), Secrecy.SEALED, Restore.RESTORED, Site.MIRRORED),
+    ACCESS_KEYS("access keys",
+            tables(NAME, "access_key"), Secrecy.SEALED, Restore.RESTORED, Site.MIRRORED),
+    ADMIN_KEYS("admin keys",
+            settings(APPLIANCE, LEADER, "admin-key/"), Secrecy.SEALED, Restore.RESTORED, Site.COPIED),
+    TARGETS("targets",
+            tables(NAME, "target"), Secrecy.PLAIN, Restore.RESTORED, Site.COPIED),
+    TARGET_CREDENTIALS("target credentials",
+            tables(NAME, "target"), Secrecy.SEALED, Restore.RESTORED, Site.WITH_CONSENT),
+    LIFECYCLE_PAUSES("lifecycle pauses",
+            tables(NAME, "lifecycle_pause"), Secrecy.PLAIN, Restore.RESTORED, Site.COPIED),
+    POLICIES("policies, with holds and pauses",
+            tables(NAME, "policy", "policy_in_force"), Secrecy.PLAIN, Restore.RESTORED, Site.COPIED),
+    WEBHOOKS("webhooks",
+            tables(NAME, "webhook"), Secrecy.SEALED, Restore.RESTORED, Site.COPIED),
+    ALERT_CHANNELS("alert channels",
+            settings(APPLIANCE, LEADER, "alert-channel/"), Secrecy.SEALED, Restore.RESTORED, Site.COPIED),
+    USAGE_LEDGER("usage ledger",
+            settings(LINE, LEADER, "usage/"), Secrecy.PLAIN, Restore.RESTORED, Site.COUNTERS),
+    POLICY_BUDGETS("consumed policy budgets",
+            settings(NAME, ANY_NODE, "budget/"), Secrecy.PLAIN, Restore.RESTORED, Site.COUNTERS),
+    TARGET_BUDGETS("consumed target budgets",
+            settings(LINE, ANY_NODE, "used/"), Secrecy.PLAIN, Restore.RESTORED, Site.COUNTERS),
+
+    // Each site's own settings and work.
+    NAMESPACES("namespace settings",
+            settings(NAMESPACE, ANY_NODE, "namespace/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    PAIRING("site pairing",
+            tables(APPLIANCE, "site"), Secrecy.SEALED, Restore.RESTORED, Site.LOCAL),
+    NAMESPACE_PAIRINGS("site pairings of other namespaces",
+            settings(NAMESPACE, LEADER, "namespace-site/"), Secrecy.SEALED, Restore.RESTORED, Site.LOCAL),
+    SITE_SYNC("record of replicated settings, and the consent to share credentials",
+            settings(NAMESPACE, LEADER, "site-sync/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    SITE_HISTORY("site reports and lag history",
+            settings(NAME, LEADER, "site/", "site.sure"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    HISTORIES("policy runs and missed events",
+            tables(NAME, "policy_run", "missed"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    RECALLS("recall jobs",
+            settings(JOB, LEADER, "recall/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    TRANSFERS("imports and exports",
+            settings(JOB, LEADER, "transfer/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    TRANSFER_FINDINGS("findings of imports and exports",
+            settings(TRANSFER, LEADER, "transfer-findings/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    TRANSFER_CREDENTIALS("credentials of running imports",
+            settings(TRANSFER, LEADER, "transfer-credentials/"), Secrecy.SEALED, Restore.RESTORED, Site.LOCAL),
+    CHECKPOINTS("progress of audits, salvages, inventories, capacity rules and function batches",
+            settings(NAME, LEADER, "audit/", "salvage/", "s3-inventory/", "making-room/",
+                    "function-trigger/", "function-trigger-index/"),
+            Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    REQUESTED_WORK("archive retrievals, dead letters and backup times",
+            settings(NAME, ANY_NODE, "restore/", "function-dead-letter/", "backup/last/", "backup/seen/"),
+            Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    MARKERS("IAM revisions and set-up markers",
+            settings(NAME, ANY_NODE, "iam/revision/", "initial-bucket/", "admin-keys-moved"),
+            Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    STATISTICS("statistics and alert deliveries",
+            settings(APPLIANCE, LEADER, "statistics/", "alert-log/"),
+            Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    UPKEEP("volume marks, repair progress, lost objects and revoked certificates",
+            settings(APPLIANCE, ANY_NODE, "service/", "job/", "damaged/", "sweep/", "losses/", "certificates/"),
+            Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    TOPOLOGY("group map and missing mounts",
+            settings(APPLIANCE, ANY_NODE, "groups/", "lacks-folders/"),
+            Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
+    TERMS("log position and term",
+            tables(ALL, "namespace", "meta0"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    SETTINGS_LOG("log of settings changes",
+            tables(APPLIANCE, "change", "operation"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+
+    // Files. Encryption keys stay outside the directory, because its backups would defeat shredding.
+    ENCRYPTION_KEYS("account encryption keys",
+            sharedFiles("encryption"), Secrecy.SEALED, Restore.WRAPPED, Site.WITH_BUCKET),
+    ROOT_SECRETS("master key, root credentials and admin token",
+            sharedFiles("master.key", "credentials", "admin-token"),
+            Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
+    ADMIN_KEY_FILE("admin keys below format level 25",
+            sharedFiles("admin-keys"), Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
+    MEMBERSHIP("node identity, cluster CA and certificates",
+            localFiles("identity", "identity.new", "cluster", "adopted-volumes"),
+            Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
+    REPORTS("logs, audit log, reports and the day's move counters",
+            localFiles("logs", "salvage", "lost-objects.jsonl", "*site-certificates.jsonl", "*site-drills.jsonl",
+                    "moved-today"),
+            Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
+    WORKING_FILES("Raft log and working files",
+            localFiles("directory", "directory.*", "scratch", "native", "lock", "run", "restoring"),
+            Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL);
+    // spotless:on
+
+    private static final Pattern QUALIFIER = Pattern.compile("^" + NamespaceName.PREFIX);
+
+    private final String title;
+    @SuppressWarnings("ImmutableEnumChecker") // records of immutable lists
+    private final StatePlace place;
+    private final Secrecy secrecy;
+    private final Restore restore;
+    private final Site site;
+
+    public enum Secrecy {
+        PLAIN,
+        /** Encrypted with the master key. A restore without that key drops it and says so. */
+        SEALED,
+        /** Protected by file permissions. */
+        PRIVATE
+    }
+
+    /** What backup and restore do with it. */
+    public enum Restore {
+        RESTORED,
+        /** It restricts access, so without the master key it stays, unreadable, and refuses the requests that it may have guarded. */
+        RESTORED_CLOSED,
+        /** Left out where a policy's hold keeps data on the premises. */
+        UNLESS_HELD,
+        /** Stored in each target beside the backups, wrapped for the recovery key. */
+        WRAPPED,
+        /** It describes the lost nodes or their logs. */
+        RESET, NOT_BACKED_UP
+    }
+
+    /** What the second site does with it. */
+    public enum Site {
+        LOCAL,
+        /** Sent with the buckets that are replicated. */
+        WITH_BUCKET,
+        /** Changed at the primary only. Each entry's ID begins with its account. */
+        MIRRORED,
+        /** The secondary may have entries of its own, which win. */
+        COPIED,
+        /** As {@link #COPIED}, if the operator has agreed. */
+        WITH_CONSENT,
+        /** Both sites count. The primary's figures replace the secondary's periodically. */
+        COUNTERS;
+
+        /** Whether operators set it, and each change is sent at once. */
+        public boolean isSetting() {
+            return this == MIRRORED || this == COPIED || this == WITH_CONSENT;
+        }
+    }
+
+    StateKind(String title, StatePlace place, Secrecy secrecy, Restore restore, Site site) {
+        this.title = title;
+        this.place = place;
+        this.secrecy = secrecy;
+        this.restore = restore;
+        this.site = site;
+    }
+
+    /** The kind of a row of the table {@code setting}; empty if this release does not know it. */
+    public static Optional<StateKind> ofRow(String row) {
+        String name = QUALIFIER.matcher(row).replaceFirst("");
+        return Stream.of(values()).filter(kind -> kind.place instanceof StatePlace.Rows rows && rows.matches(name))
+                .findFirst();
+    }
+
+    public static List<StateKind> where(Predicate<StateKind> condition) {
+        return Stream.of(values()).filter(condition).toList();
+    }
+
+    /** For people: a plural or collective noun. */
+    public String title() {
+        return title;
+    }
+
+    public StatePlace place() {
+        return place;
+    }
+
+    /** The place of a kind that is stored as rows. */
+    public StatePlace.Rows rows() {
+        return (StatePlace.Rows) place;
+    }
+
+    /** What the names of its rows begin with. */
+    public String prefix() {
+        return rows().prefixes().getFirst();
+    }
+
+    public Secrecy secrecy() {
+        return secrecy;
+    }
+
+    public boolean isSealed() {
+        return secrecy == Secrecy.SEALED;
+    }
+
+    public Restore restore() {
+        return restore;
+    }
+
+    public Site site() {
+        return site;
+    }
+
+    private static StatePlace settings(StatePlace.Owner owner, StatePlace.Writer writer, String... prefixes) {
+        return new StatePlace.Rows(owner, writer, List.of(prefixes));
+    }
+
+    private static StatePlace tables(StatePlace.Owner owner, String... names) {
+        return new StatePlace.Tables(owner, List.of(names));
+    }
+
+    private static StatePlace bucket(String... tables) {
+        return new StatePlace.BucketTables(List.of(tables));
+    }
+
+    private static StatePlace sharedFiles(String... names) {
+        return new StatePlace.DataFiles(true, List.of(names));
+    }
+
+    private static StatePlace localFiles(String... names) {
+        return new StatePlace.DataFiles(false, List.of(names));
+    }
+}

@@ -1,0 +1,102 @@
+package io.spillway.cluster.account;
+
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.SecretStore;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.StatePlace;
+import io.spillway.cluster.directory.SealedSecret;
+
+/**
+ * Seals the rows of secret kinds with the master key, with the row's name as associated data; other rows pass through. A row that the
+ * key does not open reads as absent.
+ */
+public final class SealedTexts implements KeptTexts, SecretStore {
+    /** Sealed kinds with log commands of their own, whose stores re-encrypt them. */
+    private static final Set<StateKind> OWN_COMMANDS = Set.of(StateKind.IDENTITIES, StateKind.FUNCTIONS,
+            StateKind.NAMESPACE_PAIRINGS);
+
+    private final KeptTexts stored;
+    private final MasterKey master;
+
+    public SealedTexts(KeptTexts stored, MasterKey master) {
+        this.stored = stored;
+        this.master = master;
+    }
+
+    /** The stored form of a row. */
+    static String seal(MasterKey master, String name, String text) {
+        return isSealed(name) ? Base64.getEncoder().encodeToString(master.seal(new Secret(text), name).bytes()) : text;
+    }
+
+    /** @throws IllegalStateException if the master key does not open it */
+    static String open(MasterKey master, String name, String value) {
+        return isSealed(name) ? master.open(new SealedSecret(Base64.getDecoder().decode(value)), name).reveal() : value;
+    }
+
+    private static boolean isSealed(String name) {
+        return StateKind.ofRow(name).filter(StateKind::isSealed).isPresent();
+    }
+
+    private Optional<String> readable(String name, String value) {
+        try {
+            return Optional.of(open(master, name, value));
+        } catch (IllegalStateException _) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<String> find(String name) {
+        return stored.find(name).flatMap(value -> readable(name, value));
+    }
+
+    @Override
+    public Map<String, String> all(String prefix) {
+        Map<String, String> texts = new TreeMap<>();
+        stored.all(prefix).forEach((name, value) -> readable(name, value).ifPresent(text -> texts.put(name, text)));
+        return texts;
+    }
+
+    /** Also lists the rows that the master key does not open. */
+    public Set<String> names(String prefix) {
+        return stored.all(prefix).keySet();
+    }
+
+    @Override
+    public synchronized void keep(String name, String text) throws ObjectStoreException {
+        stored.keep(name, seal(master, name, text));
+    }
+
+    @Override
+    public synchronized void forget(String name) throws ObjectStoreException {
+        stored.forget(name);
+    }
+
+    @Override
+    public Set<StateKind> sealedKinds() {
+        return Set.copyOf(StateKind.where(
+                kind -> kind.isSealed() && kind.place() instanceof StatePlace.Rows && !OWN_COMMANDS.contains(kind)));
+    }
+
+    @Override
+    public synchronized void sealAgain() throws IOException {
+        for (String prefix : sealedKinds().stream().flatMap(kind -> kind.rows().prefixes().stream()).toList()) {
+            for (Map.Entry<String, String> row : all(prefix).entrySet()) {
+                try {
+                    keep(row.getKey(), row.getValue());
+                } catch (ObjectStoreException e) {
+                    throw new IOException(row.getKey() + " cannot be re-encrypted: " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+}
