@@ -169,7 +169,7 @@ class FormatLevelsOfSitesTest extends TwoSites {
                 .withSystem("parts-crc32", Optional.of("c".repeat(53_336)));
         var head = new ObjectHead(new ObjectKey("k"), 1, "etag-10000", attributes, List.of(),
                 new StoragePolicyName("single"), Collections.nCopies(10_000, 5L << 20));
-        site.node().rewrites().putCiphertext(SiteOnDisk.context(), new ContainerName(BUCKET), head,
+        site.node().rewrites().putStored(SiteOnDisk.context(), new ContainerName(BUCKET), head,
                 WriteCondition.ALWAYS, new SiteOnDisk.Bytes(new byte[1]));
         return head;
     }

@@ -104,7 +104,7 @@ class SiteFaultIsolationTest extends TwoSites {
     void aVersionWithoutItsKeyStaysLateAfterAFailover() throws Exception {
         a.create(BUCKET);
         var envelope = new Envelope(Encryption.S3, Envelope.KeyHolder.BUILT_IN, "lost:wrapped", "n".repeat(12));
-        a.node().rewrites().putCiphertext(context(), NAME, new ObjectHead(new ObjectKey("k"), 1, "etag",
+        a.node().rewrites().putStored(context(), NAME, new ObjectHead(new ObjectKey("k"), 1, "etag",
                 Envelope.replace(ObjectAttributes.NONE, Optional.of(envelope)), List.of(),
                 new StoragePolicyName("single"), List.of()),
                 WriteCondition.ALWAYS, new SiteOnDisk.Bytes(new byte[1]));

@@ -17,6 +17,7 @@ import io.spillway.admin.LeftBehindAnswer.Decided;
 import io.spillway.admin.LeftBehindAnswer.Kept;
 import io.spillway.admin.LeftBehindAnswer.Left;
 import io.spillway.admin.call.SiteCalls;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.PrintableWriter;
 import org.jspecify.annotations.Nullable;
@@ -103,14 +104,18 @@ final class LeftBehindCommand {
         @Option(names = "--all", description = "All such objects in the bucket.")
         private boolean all;
 
+        @Option(names = "--settings", description = "Only the bucket's settings, even if they have changed since the failover.")
+        private boolean settings;
+
         private Map<String, String> query() throws RefusedException {
-            if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) != 1) {
-                throw new RefusedException("say which objects: a KEY, --prefix or --all");
+            if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) + (settings ? 1 : 0) != 1) {
+                throw new RefusedException("say which objects: a KEY, --prefix or --all; or --settings");
             }
             if (version != null && key == null) {
                 throw new RefusedException("--version-id needs the KEY too");
             }
-            return given("bucket", bucket, "key", key, "version", version, "prefix", prefix);
+            return given("bucket", bucket, "key", key, "version", settings ? VersionId.NULL.value() : version, "prefix",
+                    prefix);
         }
     }
 

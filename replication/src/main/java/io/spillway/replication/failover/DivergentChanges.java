@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.DivergentChange;
@@ -18,6 +19,7 @@ import io.spillway.cluster.directory.DivergentChange.Scope;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSite.Role;
+import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.replication.protocol.DivergenceQuery;
@@ -47,6 +49,7 @@ public final class DivergentChanges {
     private final DirectoryEngine directory;
     private final Link link;
     private final Peer peer;
+    private final DivergentBuckets buckets;
     private final Map<ContainerRef, Count> counts = new ConcurrentHashMap<>();
     /** Empty if the peer has format 23, and so does not know the requests of this class. */
     private volatile Optional<Count> atPeer = Optional.of(Count.NONE);
@@ -71,6 +74,7 @@ public final class DivergentChanges {
         this.directory = context.node().directory();
         this.link = link;
         this.peer = peer;
+        this.buckets = new DivergentBuckets(context);
     }
 
     /** Lists this site's changes and then, at the primary, those of the secondary. */
@@ -121,12 +125,69 @@ public final class DivergentChanges {
         DivergentChangePage page = list(wanted, after);
         var conflicts = new MetadataConflicts(directory, wanted, page.entries());
         return resolve(page, Scope.ALL, entry -> {
+            if (entry.change().settings().isPresent()) {
+                return takeSettings(entry, conflicts);
+            }
             Optional<String> reason = merge(entry);
             if (reason.isEmpty()) {
                 reason = conflicts.of(entry);
             }
             return reason.or(() -> apply(entry, Scope.ALL));
         });
+    }
+
+    private Optional<String> takeSettings(Entry entry, MetadataConflicts conflicts) {
+        try {
+            Optional<ContainerRef> here = buckets.find(entry.container());
+            if (here.isEmpty() && entry.change().position() == 0) {
+                buckets.create(entry.container(), entry.change().settings().orElseThrow());
+                return Optional.empty();
+            }
+            if (here.isPresent() && buckets.settings(here.get()).equals(entry.change().settings())) {
+                return Optional.empty();
+            }
+            Entry local = new Entry(entry.here(), here.flatMap(directory::findContainer).orElse(entry.container()),
+                    entry.change());
+            Optional<String> unmerged = merge(local);
+            return (unmerged.isPresent() ? unmerged : conflicts.of(local)).or(() -> apply(local, Scope.ALL));
+        } catch (IOException | ObjectStoreException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Makes sure that a bucket protects divergent objects as it did at the former primary. If all of the bucket is
+     * wanted, its settings are applied now; {@link #take} settles their entry later.
+     *
+     * @return why the objects have to stay
+     */
+    Optional<String> protect(ContainerEntry former, DivergenceQuery wanted) throws IOException, ObjectStoreException {
+        var settings = new DivergenceQuery(Optional.of(former.name()), Optional.empty(), "",
+                Optional.of(VersionId.NULL));
+        List<Entry> entries = new ArrayList<>();
+        for (Optional<Cursor> next = Optional.of(Cursor.START); next.isPresent();) {
+            DivergentChangePage page = list(settings, next.get());
+            entries.addAll(page.entries());
+            next = page.next();
+        }
+        Optional<Entry> latest = entries.stream().filter(entry -> entry.change().settings().isPresent())
+                .max(Comparator.comparing(entry -> entry.change().time()));
+        if (latest.isEmpty()) {
+            return Optional.empty();
+        }
+        Section.Settings divergent = latest.get().change().settings().orElseThrow();
+        Optional<ContainerRef> here = buckets.find(former);
+        if (here.isEmpty()) {
+            buckets.create(former, divergent);
+            return Optional.empty();
+        }
+        if (wanted.includes(latest.get().change())) {
+            Optional<String> _ = takeSettings(latest.get(), new MetadataConflicts(directory, wanted, entries));
+        }
+        return buckets.hasPermissions(here.get(), divergent)
+                ? Optional.empty()
+                : Optional.of("its bucket had other permissions at the former primary; first take or drop those, with:"
+                        + " spillway site left-behind take " + former.name() + " --settings");
     }
 
     /** Forgets a page of changes. Their locks are merged first, so dropping lifts none. */

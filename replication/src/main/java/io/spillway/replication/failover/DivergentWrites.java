@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -80,6 +81,7 @@ public final class DivergentWrites {
     private final DirectoryEngine directory;
     private final Link link;
     private final DivergentChanges changes;
+    private final DivergentBuckets buckets;
     private final Map<ContainerRef, Long> counts = new ConcurrentHashMap<>();
     private volatile long there;
     private volatile Instant heard = Instant.EPOCH;
@@ -91,6 +93,7 @@ public final class DivergentWrites {
         this.members = members;
         this.directory = members.node().directory();
         this.link = link;
+        this.buckets = new DivergentBuckets(members);
         this.changes = new DivergentChanges(members, link, this::listsPeer);
     }
 
@@ -229,6 +232,7 @@ public final class DivergentWrites {
             throw new IOException(e.getMessage(), e);
         }
         Map<String, VersionId> latest = new HashMap<>();
+        Map<ContainerRef, Optional<String>> unprotected = new HashMap<>();
         return decide(page, left -> {
             Optional<String> reason = wanted.key().isPresent() ? Optional.empty() : since.reason(left);
             if (reason.isPresent()) {
@@ -244,6 +248,14 @@ public final class DivergentWrites {
                     throw new IOException(
                             "a later version of it was left behind too; take this one with --version-id and --as");
                 }
+            }
+            Optional<String> risk = unprotected.get(left.container().ref());
+            if (risk == null) {
+                risk = changes.protect(left.container(), wanted);
+                unprotected.put(left.container().ref(), risk);
+            }
+            if (risk.isPresent()) {
+                throw new IOException(risk.get());
             }
             put(left, as.orElse(left.key()), as.isEmpty() && since.isLatest(left));
         }, /* taken= */ true);
@@ -333,30 +345,23 @@ public final class DivergentWrites {
         return new Decided(done, kept, page.next());
     }
 
-    /** The lost site may have made the bucket alone too. */
-    private void makeBucket(ContainerEntry of) throws IOException, ObjectStoreException {
-        Optional<ContainerEntry> here = directory.findContainer(of.name());
-        if (here.isEmpty()) {
-            members.node().store().createContainer(as(of.account()), of.name(), of.storagePolicy());
-        } else if (!here.get().account().equals(of.account())) {
-            throw new IOException(
-                    "it is of account " + of.account() + ", and the bucket of this name is now of account "
-                            + here.get().account() + "; drop it, or delete that bucket first");
-        }
-    }
-
     /** @param latest whether it is newer than what stands under its key */
     private void put(DivergentVersion left, ObjectKey key, boolean latest) throws IOException, ObjectStoreException {
-        makeBucket(left.container());
+        if (buckets.find(left.container()).isEmpty()) {
+            buckets.create(left.container(), piece(left, left.bytes()).settings().orElseThrow(() -> new IOException(
+                    "the other site's release does not send the bucket's permissions; upgrade it, or create and configure the bucket here")));
+        }
         WriteCondition condition = latest ? asItIs(left) : WriteCondition.IF_ABSENT;
         Coming bytes = new Coming(left);
         ObjectHead head = bytes.head;
-        if (Envelope.isIn(head.attributes())) {
-            members.node().rewrites().putCiphertext(as(left.container().account()), left.bucket(),
+        // A plain PUT cannot reproduce the ETag and checksum of a multipart upload.
+        if (Envelope.isIn(head.attributes())
+                || head.etag().contains("-") && directory.levels().current().isAtLeast(FormatLevel.V24)) {
+            members.node().rewrites().putStored(as(left.container().account(), members.clock()), left.bucket(),
                     head.with(key, head.attributes()), condition, bytes);
             return;
         }
-        ObjectStat _ = members.node().store().put(as(left.container().account()),
+        ObjectStat _ = members.node().store().put(as(left.container().account(), members.clock()),
                 new PutRequest(left.bucket(), key, head.attributes(), head.tags(),
                         head.checksums().stream().map(Checksum::algorithm).collect(Collectors.toSet()),
                         Optional.of(head.storagePolicy()), condition, head.lock()),
@@ -371,10 +376,10 @@ public final class DivergentWrites {
     }
 
     /** It is written for the account that has the bucket, within its quota. */
-    private RequestContext as(AccountName account) {
+    static RequestContext as(AccountName account, InstantSource clock) {
         return new RequestContext(new Principal.AccountPrincipal(account, ChangesSinceFailover.TAKEN, KeyRights.ALL),
                 "left-behind",
-                members.clock().instant().plus(TIMEOUT));
+                clock.instant().plus(TIMEOUT));
     }
 
     /** The bytes of one, piece by piece. */
@@ -466,7 +471,8 @@ public final class DivergentWrites {
             }
             return new Message.LeftPiece(version.head(), version.modified(), bytes,
                     directory.findContainer(ask.container()).filter(_ -> encrypted && ask.from() == 0)
-                            .map(container -> members.targets().sseKeys(Set.of(container.account()))));
+                            .map(container -> members.targets().sseKeys(Set.of(container.account()))),
+                    length == 0 ? buckets.settings(ask.container()) : Optional.empty());
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }

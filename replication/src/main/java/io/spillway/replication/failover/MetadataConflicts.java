@@ -52,8 +52,8 @@ final class MetadataConflicts {
                     "it is a permanent delete; take it by its key and --version-id, or drop it");
             case ACL, TAGS, ATTRIBUTES -> unless(named || isUnchanged(entry),
                     "its metadata may have changed here since the failover; take it by its key, or drop it");
-            case SETTINGS -> unless(isUnchanged(entry),
-                    "the settings may have changed here since the failover; set them by hand, then drop this entry");
+            case SETTINGS -> unless(wanted.version().isPresent() || isUnchanged(entry),
+                    "the settings may have changed here since the failover; take or drop them with --settings");
         };
     }
 

@@ -281,9 +281,13 @@ public sealed interface Message {
     record ReadLeft(ContainerRef container, ContainerName bucket, ObjectKey key, VersionId version, long from,
             Optional<Integer> level) implements Said {}
 
-    /** @param keys for server-side encryption, with the first piece of an encrypted version */
+    /**
+     * @param keys for server-side encryption, with the first piece of an encrypted version
+     * @param settings of its bucket, with the empty piece at its end
+     */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
-    record LeftPiece(ObjectHead head, Instant modified, byte[] bytes, Optional<String> keys) implements Answered {}
+    record LeftPiece(ObjectHead head, Instant modified, byte[] bytes, Optional<String> keys,
+            Optional<Section.Settings> settings) implements Answered {}
 
     /** A person does not want these any more, or the writing site has {@code taken} them. */
     record DropLeft(ContainerRef container, List<VersionId> versions, boolean taken) implements OfContainer {}

@@ -393,6 +393,11 @@ public final class ChangeReceiver {
         long left;
         try {
             left = stream.countLeftBehind(container.ref());
+            if (left == 0 && stream.divergentChanges(container.ref(), 0, 1).stream()
+                    .anyMatch(change -> change.position() == 0)) {
+                return Optional.of("only the secondary has it, where its settings were left behind; take or drop them,"
+                        + " with: spillway site left-behind take " + container.name() + " --settings");
+            }
         } catch (ObjectStoreException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

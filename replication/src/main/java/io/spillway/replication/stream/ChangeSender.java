@@ -344,7 +344,8 @@ public final class ChangeSender {
 
     private record Compared(Check here, Check there) {
         boolean equal() {
-            return here.digest().equals(there.digest());
+            return here.digest().equals(there.digest()) && (here.settings().isEmpty() || there.settings().isEmpty()
+                    || here.settings().equals(there.settings()));
         }
 
         /** Whether the other site reads from a target what this one has on its disks. It gets these bytes when they are listed again. */

@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+
 /**
  * A change of metadata that the former primary had not replicated at failover.
  *
@@ -38,6 +39,12 @@ public record DivergentChange(long id, Kind kind, long position, Instant time, O
         public Count plus(Count other) {
             return new Count(all + other.all, unmerged + other.unmerged);
         }
+    }
+
+    /** The settings of a bucket that the primary never had. No lock waits there for a merge. */
+    public static DivergentChange ofNewBucket(long id, Instant time, Section.Settings settings) {
+        return new DivergentChange(id, Kind.SETTINGS, 0, time, Optional.empty(), VersionId.NULL, Optional.empty(),
+                Optional.of(settings), /* unmerged= */ false);
     }
 
     public DivergentChange merged() {

@@ -239,8 +239,10 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      *
      * @param remote versions whose bytes are in a target only
      * @param digest equal at two sites if everything that clients see is
+     * @param settings with the first stretch; earlier releases send none
      */
-    public record Check(long position, Stretch stretch, long slots, long bytes, long remote, String digest) {}
+    public record Check(long position, Stretch stretch, long slots, long bytes, long remote, String digest,
+            Optional<Settings> settings) {}
 
     /** A slot that waits for bytes, and why it does. */
     public record LateSlot(ObjectKey key, VersionId slot, String reason, Instant since) {}

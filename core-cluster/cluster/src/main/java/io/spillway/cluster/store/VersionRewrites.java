@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser;
@@ -24,6 +25,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.encryption.BodyKey;
 import io.spillway.cluster.encryption.ObjectEncryption;
+
 /** Writes new versions that keep the ETag, checksums and part layout of an existing one. */
 public final class VersionRewrites {
     private final LocalNode node;
@@ -38,17 +40,22 @@ public final class VersionRewrites {
         bodies = new BodyWriter(node);
     }
 
-    /** Stores an encrypted version from its ciphertext, which needs no key. */
-    public void putCiphertext(RequestContext context, ContainerName bucket, ObjectHead head, WriteCondition condition,
-            ObjectSource ciphertext) throws ObjectStoreException, IOException {
+    /** Stores a version from its stored bytes. Ciphertext needs no key; plaintext gets the bucket's default encryption. */
+    public void putStored(RequestContext context, ContainerName bucket, ObjectHead head, WriteCondition condition,
+            ObjectSource stored) throws ObjectStoreException, IOException {
         ContainerEntry container = access.enter(context, Authoriser.Action.WRITE_OBJECT, bucket, head.key());
         VersionId version = node.newVersion();
+        Optional<BodyKey> key = Envelope.isIn(head.attributes())
+                ? Optional.empty()
+                : encryption.newKey(container, Encryption.Request.NONE);
+        BodyWriter.Order order = order(container.name(), head, version, key);
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
-            BodyWriter.Body _ = bodies.write(context, ciphertext,
-                    order(container.name(), head, version, Optional.empty()), write);
+            BodyWriter.Body _ = bodies.write(context, stored, order, write);
+            ObjectHead written = key.isEmpty() ? head : head.with(head.key(), order.describe(head.attributes()));
             // The compact encoding of a plain commit has no room for the nonces of 10,000 parts.
             Outcome.Applied _ = write.commit(Origin.Way.DIRECT,
-                    new ContainerCommand.ImportObject(commit(write, version, head, condition), node.clock().instant()),
+                    new ContainerCommand.ImportObject(commit(write, version, written, condition),
+                            node.clock().instant()),
                     Subject.of(bucket, head.key(), condition));
         }
     }

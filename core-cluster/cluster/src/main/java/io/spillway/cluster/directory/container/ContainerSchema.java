@@ -183,7 +183,8 @@ final class ContainerSchema {
                             CREATE TABLE held (
                               holding INTEGER NOT NULL, owner BLOB NOT NULL, idx INTEGER NOT NULL,
                               PRIMARY KEY (holding, owner, idx)) STRICT, WITHOUT ROWID""",
-                    BackupJournal.SCHEMA, HeldTable.NEEDS_FILL.formatted("main")))));
+                    BackupJournal.SCHEMA, HeldTable.NEEDS_FILL.formatted("main"))),
+                    new FileFormat.Migration(FormatLevel.V25, List.of())));
 
     private ContainerSchema() {}
 }

@@ -15,7 +15,9 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.DivergentChange.Kind;
@@ -29,6 +31,9 @@ import io.spillway.cluster.directory.sqlite.Row;
 /** The metadata changes that a former primary rolled back when it rejoined. A file below level 24 has none. */
 final class DivergentTable {
     private static final String SELECT = "SELECT id, unmerged, value, crc FROM divergent ";
+    private static final Section.Settings UNCONFIGURED = new Section.Settings(Versioning.OFF, Optional.empty(),
+            Tags.NONE,
+            Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
     private record Subject(Kind kind, VersionId version) {}
 
@@ -65,6 +70,15 @@ final class DivergentTable {
             }
         }
         latest.forEach((subject, change) -> keep(tx, position, subject, change));
+        if (position == 0 && tx.header().lastChange > 0
+                && !latest.containsKey(new Subject(Kind.SETTINGS, VersionId.NULL))
+                && ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V25)) {
+            // A bucket that was never replicated has no change log.
+            Section.Settings settings = Sections.settings(tx.file(), tx.header());
+            if (!settings.equals(UNCONFIGURED)) {
+                store(tx, DivergentChange.ofNewBucket(nextId(tx), tx.instant(), settings));
+            }
+        }
     }
 
     private static Optional<Kind> kindOf(Change change) {

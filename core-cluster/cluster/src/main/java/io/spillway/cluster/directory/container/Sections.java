@@ -116,7 +116,7 @@ final class Sections {
             // What was never here whole is no measure for anybody.
             return Optional.empty();
         }
-        if (from > 0 && from >= header.lastChange) {
+        if ((from > 0 || ask.there().whole()) && from >= header.lastChange) {
             // The other site may have written on by itself, and as much as this one. It says so when it is asked to go on. Or it has not
             // heard yet that the writes went over, since nothing was written here.
             List<Epoch> epochs = ChangeTable.allEpochs(file);

@@ -37,7 +37,7 @@ final class SlotDigest {
         SlotDigest digest = new SlotDigest();
         List<VersionRow> rows = slots(file, after, limit);
         rows.forEach(digest::add);
-        return digest.check(Header.load(file).lastChange,
+        return digest.check(file,
                 new Stretch(after,
                         rows.size() < limit ? Optional.empty() : Optional.of(Sections.mark(rows.getLast()))));
     }
@@ -58,7 +58,7 @@ final class SlotDigest {
             after = Optional.of(Sections.mark(page.getLast()));
             page = slots(file, after, PAGE);
         }
-        return digest.check(Header.load(file).lastChange, stretch);
+        return digest.check(file, stretch);
     }
 
     private static List<VersionRow> slots(Database file, Optional<Mark> after, int limit) {
@@ -67,8 +67,10 @@ final class SlotDigest {
                 : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.BEHIND_ALL, limit);
     }
 
-    private Check check(long position, Stretch stretch) {
-        return new Check(position, stretch, slots, bytes, remote, Ids.hex(sha256.digest()));
+    private Check check(Database file, Stretch stretch) {
+        Header header = Header.load(file);
+        return new Check(header.lastChange, stretch, slots, bytes, remote, Ids.hex(sha256.digest()),
+                stretch.after().isEmpty() ? Optional.of(Sections.settings(file, header)) : Optional.empty());
     }
 
     private void add(VersionRow row) {
