@@ -38,9 +38,9 @@ class DataFormatTest {
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(versions)
                     .as("when one of these changes, add a FormatLevel too; it is now " + NodeIdentity.FORMAT)
-                    .containsExactly("container 22", "directory.db 11", "group.db 4");
+                    .containsExactly("container 22", "directory.db 12", "group.db 4");
         }
-        assertThat(NodeIdentity.FORMAT).isEqualTo(24);
+        assertThat(NodeIdentity.FORMAT).isEqualTo(25);
     }
 
     private static int version(Path file) {

@@ -40,7 +40,7 @@ public final class PackagedAppliance {
         // Servers of most tests are over before the second compiler has begun to pay.
         command.add("-XX:TieredStopAtLevel=1");
         command.addAll(jvmOptions);
-        if (cache == Cache.STARTUP && lib.equals(lib())) {
+        if (cache == Cache.STARTUP) {
             // The JVM ignores a cache that was trained with other module options.
             command.add("--add-exports=java.base/jdk.internal.module=ALL-UNNAMED");
         }

@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
@@ -36,7 +37,7 @@ class RollingUpgradeIT {
 
     @Test
     void threeNodesAreUpgradedOneAtATimeUnderLoadAndCanGoBackUntilTheEnd() throws Exception {
-        Path old = Release.FORMAT_23.lib();
+        Path old = Release.latest().lib();
         Path current = PackagedAppliance.lib();
         try (Nodes nodes = Nodes.start(folder, 0)) {
             nodes.add(old);
@@ -60,15 +61,16 @@ class RollingUpgradeIT {
             });
             nodes.awaitEqualFiles();
 
-            Poll.awaitThat("the identity file", Duration.ofMinutes(1), () -> hasFormat24(nodes.data(0)));
+            Poll.awaitThat("the identity file", Duration.ofMinutes(1), () -> hasNewestFormat(nodes.data(0)));
             assertThatThrownBy(() -> nodes.add(old)).hasMessageContaining("install the cluster's release");
-            assertThatThrownBy(() -> nodes.restartWith(0, old)).hasMessageContaining("has format 24");
+            assertThatThrownBy(() -> nodes.restartWith(0, old))
+                    .hasMessageContaining("has format " + FormatLevel.NEWEST.number());
         }
     }
 
-    private static boolean hasFormat24(Path data) {
+    private static boolean hasNewestFormat(Path data) {
         try {
-            return Files.readString(data.resolve("identity")).contains("format=24");
+            return Files.readString(data.resolve("identity")).contains("format=" + FormatLevel.NEWEST.number());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -98,7 +100,7 @@ class RollingUpgradeIT {
     @Test
     void twoSitesOfDifferentReleasesReplicateInBothDirections() throws Exception {
         Launch newer = Launch.on(folder.resolve("newer"));
-        Launch older = Launch.on(folder.resolve("older")).of(Release.FORMAT_23.lib());
+        Launch older = Launch.on(folder.resolve("older")).of(Release.latest().lib());
         byte[] large = new byte[300_000];
         new Random(1).nextBytes(large);
         try (ApplianceProcess a = ApplianceProcess.start(newer);

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Every release. Add one here, then run {@code localstack-tests/releases/record.sh}. */
+/** Every release. Add one here, then run {@code localstack-tests/releases/record.sh FORMAT}. */
 public enum Release {
-    FORMAT_1(1, "e18dc15f"), FORMAT_23(23, "0f749e55");
+    FORMAT_1(1, "e18dc15f"), FORMAT_23(23, "0f749e55"), FORMAT_24(24, "7221cdcc");
 
     private static final Path FOLDER = Path.of("releases").toAbsolutePath();
 
@@ -17,6 +17,10 @@ public enum Release {
     Release(int format, String commit) {
         this.format = format;
         this.commit = commit;
+    }
+
+    public static Release latest() {
+        return values()[values().length - 1];
     }
 
     /** What was recorded of it. */

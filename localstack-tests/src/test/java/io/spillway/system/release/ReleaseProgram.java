@@ -20,8 +20,11 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.function.CommandLine;
+import io.spillway.system.identity.IdentityScripts;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CORSRule;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,6 +40,8 @@ final class ReleaseProgram {
     static final String VERSIONED = "versioned";
     /** In the bucket of a second account. */
     static final String TENANT = "tenant";
+    /** A second namespace, and its bucket. */
+    static final String LAB = "lab";
     static final String OPEN_UPLOAD = "open-upload";
     /** Targets are named through it, so that a fixture holds no path of the machine that made it, and opens anywhere. */
     static final String HERE = "/proc/self/cwd/";
@@ -134,7 +139,10 @@ final class ReleaseProgram {
     }
 
     private void administer(ApplianceProcess appliance, S3Client s3) throws Exception {
-        tenant(appliance);
+        tenant(appliance, TENANT, "--account", TENANT);
+        if (release.format >= 24) {
+            useLevel24(appliance, s3);
+        }
         tier(s3);
         report();
     }
@@ -180,16 +188,36 @@ final class ReleaseProgram {
         }
     }
 
-    private void tenant(ApplianceProcess appliance) throws Exception {
-        JsonNode key = command("key create", "data", "--account", TENANT);
-        Files.createDirectory(folder.resolve(TENANT));
-        Files.writeString(ApplianceCredentials.file(folder.resolve(TENANT)),
+    private void tenant(ApplianceProcess appliance, String name, String... owner) throws Exception {
+        JsonNode key = command("key create", "data", owner);
+        Files.createDirectory(folder.resolve(name));
+        Files.writeString(ApplianceCredentials.file(folder.resolve(name)),
                 "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
                         .formatted(key.get("accessKeyId").asText(), key.get("secretAccessKey").asText()));
-        try (S3Client s3 = StoredObjects.client(appliance.s3(), ApplianceCredentials.of(folder.resolve(TENANT)))) {
-            s3.createBucket(request -> request.bucket(TENANT));
-            put(s3, TENANT, "theirs", 10_000);
-            objects.addAll(StoredObjects.of(s3, TENANT));
+        try (S3Client s3 = StoredObjects.client(appliance.s3(), ApplianceCredentials.of(folder.resolve(name)))) {
+            s3.createBucket(request -> request.bucket(name));
+            put(s3, name, "theirs", 10_000);
+            objects.addAll(StoredObjects.of(s3, name));
+        }
+    }
+
+    private void useLevel24(ApplianceProcess appliance, S3Client s3) throws Exception {
+        IdentityScripts.run("keyless.py", appliance, folder.resolve("data"));
+        command("function deploy", "data", "--name", "hello", CommandLine.example("hello").toAbsolutePath().toString());
+        command("namespace create", "data", LAB, "--region", "us-east-1");
+        tenant(appliance, LAB, "--account", "default", "--namespace", LAB);
+        command("account quota", "data", TENANT, "--objects", "12345");
+        Files.writeString(folder.resolve("admin-key"),
+                command("admin-key create", "data", "alice", "--role", "operator").get("token").asText());
+        // Nothing can listen on port 0, so no alert leaves an appliance that opens the fixture.
+        execute("alert add", "chat", "http://127.0.0.1:0/alerts", "--inside", "--data", "data");
+        s3.putBucketCors(request -> request.bucket(LOCAL).corsConfiguration(
+                cors -> cors.corsRules(CORSRule.builder().allowedMethods("GET").allowedOrigins("*").build())));
+        s3.putObject(request -> request.bucket(LOCAL).key("sealed").serverSideEncryption("AES256"),
+                RequestBody.fromBytes(bytes(20_000, 24)));
+        for (String words : List.of("identity list", "function list", "namespace list", "admin-key list",
+                "alert list")) {
+            command(words, "data");
         }
     }
 
@@ -272,11 +300,17 @@ final class ReleaseProgram {
     }
 
     private JsonNode command(String words, String data, String... arguments) throws Exception {
+        JsonNode answer = new ObjectMapper().readTree(execute(words,
+                Stream.concat(Stream.of(arguments), Stream.of("--data", data, "--json")).toArray(String[]::new)));
+        note(words + " ", answer);
+        return answer;
+    }
+
+    private byte[] execute(String words, String... arguments) throws Exception {
         List<String> command = PackagedAppliance.command(lib, PackagedAppliance.Cache.COMMANDS,
                 List.of("-XX:+UseSerialGC"));
         command.addAll(List.of(words.split(" ", -1)));
         command.addAll(List.of(arguments));
-        command.addAll(List.of("--data", data, "--json"));
         Process process = new ProcessBuilder(command).directory(folder.toFile())
                 .redirectError(folder.resolve("err").toFile()).start();
         byte[] out = process.getInputStream().readAllBytes();
@@ -284,9 +318,7 @@ final class ReleaseProgram {
         assertThat(code).as("spillway %s said: %s", words,
                 Files.readString(folder.resolve("err")) + new String(out, StandardCharsets.UTF_8)).isIn(0, 4);
         transcript.add(words + " exit " + code);
-        JsonNode answer = new ObjectMapper().readTree(out);
-        note(words + " ", answer);
-        return answer;
+        return out;
     }
 
     private void note(String path, JsonNode value) {

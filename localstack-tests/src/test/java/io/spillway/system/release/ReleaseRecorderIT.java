@@ -4,20 +4,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Writes the fixtures; {@code releases/record.sh} runs it. */
+/** Writes the fixtures of one release; {@code releases/record.sh} runs it. */
 @Tag("releases")
-@EnabledIfSystemProperty(named = "spillway.record", matches = "true")
+@EnabledIfSystemProperty(named = "spillway.record", matches = "\\d+")
 class ReleaseRecorderIT {
-    @ParameterizedTest
-    @EnumSource(Release.class)
-    void record(Release release, @TempDir Path folder) throws Exception {
+    @Test
+    void record(@TempDir Path folder) throws Exception {
+        Release release = Release.valueOf("FORMAT_" + System.getProperty("spillway.record"));
         ReleaseProgram program = new ReleaseProgram(release, release.lib(), folder);
         program.run();
         assertThat(program.objects()).hasSizeGreaterThan(10);

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.command.CommandProcess;
@@ -56,6 +57,26 @@ class ReleasedDataIT {
             assertThat(StoredObjects.of(tenant, ReleaseProgram.TENANT))
                     .isEqualTo(recorded(release, ReleaseProgram.TENANT));
         }
+        if (release.format >= 24) {
+            assertLevel24State(appliance, "data");
+            assertThat(ask("data", "admin-key", "list", "--token", Files.readString(folder.resolve("admin-key")))
+                    .findValuesAsText("name")).contains("alice");
+            try (S3Client lab = client(appliance, ReleaseProgram.LAB)) {
+                assertThat(StoredObjects.of(lab, ReleaseProgram.LAB)).isEqualTo(recorded(release, ReleaseProgram.LAB));
+            }
+        }
+    }
+
+    /** The state that backups of level 24 hold too. */
+    private void assertLevel24State(ApplianceProcess appliance, String data) throws IOException {
+        assertThat(ask(data, "identity", "list").toString()).contains("keyless:user/erin");
+        assertThat(ask(data, "function", "test", "hello").toString()).contains("hello, world");
+        assertThat(ask(data, "namespace", "list").toString()).contains(ReleaseProgram.LAB);
+        assertThat(ask(data, "alert", "list").findValuesAsText("name")).contains("chat");
+        assertThat(ask(data, "account", "list").toString()).contains("12345");
+        try (S3Client s3 = client(appliance, "data")) {
+            assertThat(s3.getBucketCors(request -> request.bucket(ReleaseProgram.LOCAL)).corsRules()).hasSize(1);
+        }
     }
 
     private JsonNode ask(String data, String... words) throws IOException {
@@ -78,9 +99,10 @@ class ReleasedDataIT {
             JsonNode status = ask("data", "upgrade", "status");
             assertThat(status.get("state").asText()).isEqualTo("READY");
             assertThat(status.hasNonNull("format1Files")).isEqualTo(release == Release.FORMAT_1);
-            assertThat(ask("data", "upgrade", "finish", "--yes").get("level").asInt()).isEqualTo(24);
+            assertThat(ask("data", "upgrade", "finish", "--yes").get("level").asInt())
+                    .isEqualTo(FormatLevel.NEWEST.number());
             assertThat(folder.resolve("data/directory.format-1")).doesNotExist();
-            assertThat(folder.resolve("data/identity")).content().contains("format=24");
+            assertThat(folder.resolve("data/identity")).content().contains("format=" + FormatLevel.NEWEST.number());
             for (String target : ReleaseProgram.targets(release)) {
                 ask("data", "backup", "--to", target);
             }
@@ -118,7 +140,7 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"FORMAT_1,plain", "FORMAT_23,plain", "FORMAT_23,encrypted"})
+    @CsvSource({"FORMAT_1,plain", "FORMAT_23,plain", "FORMAT_23,encrypted", "FORMAT_24,plain", "FORMAT_24,encrypted"})
     void itsBackupsRestoreWhatItsTargetHolds(Release release, String target) throws Exception {
         unpack(release);
         List<Object> restore = new ArrayList<>(List.of("restore", "--from", target, "--type", "directory", "--path",
@@ -135,6 +157,9 @@ class ReleasedDataIT {
             s3.deleteObject(request -> request.bucket(target).key("recalled"));
             assertThat(StoredObjects.of(s3, target)).isEqualTo(
                     recorded(release, target).stream().filter(line -> !line.contains("/recalled ")).toList());
+            if (release.format >= 24) {
+                assertLevel24State(appliance, "restored");
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.spillway.system.release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,11 +31,15 @@ class ReleasedInterfaceIT {
 
     @Test
     void theLatestReleasesProgramGetsTheSameExitCodesAndFields(@TempDir Path folder) throws Exception {
-        runProgram(Release.FORMAT_23, folder);
+        runProgram(Release.latest(), folder);
+    }
+
+    static Set<Release> olderReleases() {
+        return EnumSet.complementOf(EnumSet.of(Release.latest()));
     }
 
     @ParameterizedTest
-    @EnumSource(value = Release.class, mode = EnumSource.Mode.EXCLUDE, names = "FORMAT_23")
+    @MethodSource("olderReleases")
     @Tag("releases")
     void anOlderReleasesProgramGetsTheSameExitCodesAndFields(Release release, @TempDir Path folder) throws Exception {
         runProgram(release, folder);

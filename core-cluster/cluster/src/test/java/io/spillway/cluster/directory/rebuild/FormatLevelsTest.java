@@ -189,15 +189,15 @@ class FormatLevelsTest extends RebuildScenario {
         assertThatThrownBy(() -> rebuild(Optional.empty(), backup)).isInstanceOf(IOException.class)
                 .hasMessageContaining("a newer release");
 
-        sql(folder.resolve("old/directory.db"), "PRAGMA user_version=12");
+        sql(folder.resolve("old/directory.db"), "PRAGMA user_version=99");
         assertThatThrownBy(() -> open("old")).hasMessageContaining("a newer release");
     }
 
     @Test
     void aNewerLogEntryIsRefusedByName() {
         byte[] entry = CommandCodec.encode(new Operation(directory.newOperation(), Instant.EPOCH,
-                new NamespaceCommand.DrawTerm()).at(FormatLevel.V24));
-        assertThat(CommandCodec.decodeOperation(entry).level()).isEqualTo(FormatLevel.V24);
+                new NamespaceCommand.DrawTerm()).at(FormatLevel.NEWEST));
+        assertThat(CommandCodec.decodeOperation(entry).level()).isEqualTo(FormatLevel.NEWEST);
         entry[1]++;
         assertThatThrownBy(() -> CommandCodec.decodeOperation(entry)).isInstanceOf(FormatTooNewException.class);
     }
