@@ -2,6 +2,7 @@ package io.spillway.appliance.admin;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -46,7 +47,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Who gets in, how far, and what is written about it. */
 class AccessTest {
     private static final String OWNER = "the-token-of-this-test";
-    private static final Duration REQUEST_PATIENCE = Duration.ofSeconds(2);
+    /** Never reached: a client that sends just when its connection is closed gets no response. */
+    private static final Duration REQUEST_PATIENCE = Duration.ofMinutes(10);
+    private static final String REQUEST = "GET /v1/admin-keys HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer " + OWNER
+            + "\r\n\r\n";
+    private static final String HALF_A_REQUEST = "POST /v1/keys HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 4\r\n\r\n{}";
     private static final List<String> AUDIT = new CopyOnWriteArrayList<>();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -175,7 +180,7 @@ class AccessTest {
     @Test
     void idleConnectionsMakeRoomForNewOnesAndATokenHolderKeepsHis() throws Exception {
         List<Socket> strangers = new ArrayList<>();
-        try (AdminServer crowded = start(AdminConfiguration.Metrics.OPEN, Duration.ofMinutes(1));
+        try (AdminServer crowded = start(AdminConfiguration.Metrics.OPEN, REQUEST_PATIENCE);
                 Socket operator = open(crowded)) {
             assertThat(statusOnOpenConnection(operator)).isEqualTo("HTTP/1.1 200 OK");
             for (int i = 0; i < Connections.MOST + 8; i++) {
@@ -195,22 +200,42 @@ class AccessTest {
     }
 
     @Test
-    void whoSendsNothingMoreIsClosed() throws Exception {
-        try (Socket silent = open(server); Socket late = open(server)) {
-            late.getOutputStream().write("""
-                    POST /v1/keys HTTP/1.1\r
-                    Host: x\r
-                    Content-Type: application/json\r
-                    Content-Length: 4\r
-                    \r
-                    {}""".getBytes(StandardCharsets.US_ASCII));
-            assertThat((char) late.getInputStream().read()).as("the refusal comes before the whole body")
-                    .isEqualTo('H');
+    void aRefusalBeforeTheWholeBodyLeavesTheConnectionUsable() throws Exception {
+        try (Socket late = open(server)) {
+            assertThat(exchange(late, HALF_A_REQUEST)).isEqualTo("HTTP/1.1 401 Unauthorized");
+            late.getOutputStream().write("  ".getBytes(StandardCharsets.US_ASCII));
+            assertThat(statusOnOpenConnection(late)).isEqualTo("HTTP/1.1 200 OK");
+        }
+    }
+
+    @Test
+    void whoSendsNothingMoreIsClosedButATokenHolderMayRest() throws Exception {
+        try (AdminServer hasty = start(AdminConfiguration.Metrics.OPEN, Duration.ofSeconds(1));
+                Socket operator = answered(hasty, REQUEST);
+                Socket late = answered(hasty, HALF_A_REQUEST);
+                Socket silent = open(hasty)) {
             late.getOutputStream().write("  ".getBytes(StandardCharsets.US_ASCII));
 
             assertThat(ended(silent)).isTrue();
             assertThat(ended(late)).isTrue();
+            assertThat(statusOnOpenConnection(operator)).isEqualTo("HTTP/1.1 200 OK");
         }
+    }
+
+    /** A connection that has had a response. On a slow machine, the first ones are closed before they send. */
+    private static Socket answered(AdminServer hasty, String request) throws IOException {
+        for (int attempt = 0; attempt < 100; attempt++) {
+            Socket socket = open(hasty);
+            try {
+                if (exchange(socket, request).startsWith("HTTP")) {
+                    return socket;
+                }
+            } catch (SocketException _) {
+                // Closed with the request unread.
+            }
+            socket.close();
+        }
+        throw new AssertionError("no connection got a response");
     }
 
     @Test
@@ -224,14 +249,17 @@ class AccessTest {
 
     private static Socket open(AdminServer server) throws IOException {
         Socket socket = new Socket(server.address().getHost(), server.address().getPort());
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(120_000);
         return socket;
     }
 
     /** The first line of the answer; the whole answer is read, so that the connection can be used again. */
     private static String statusOnOpenConnection(Socket socket) throws IOException {
-        socket.getOutputStream().write("GET /v1/admin-keys HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\n\r\n"
-                .formatted(OWNER).getBytes(StandardCharsets.US_ASCII));
+        return exchange(socket, REQUEST);
+    }
+
+    private static String exchange(Socket socket, String request) throws IOException {
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             int next = socket.getInputStream().read();

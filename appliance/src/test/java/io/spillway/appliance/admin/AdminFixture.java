@@ -34,7 +34,7 @@ public final class AdminFixture {
 
     public static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.Facts facts,
             Ports ports) throws CertificateException {
-        return start(configuration, keys, facts, ports, Duration.ofSeconds(30));
+        return start(configuration, keys, facts, ports, Duration.ofMinutes(10));
     }
 
     static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.Facts facts, Ports ports,

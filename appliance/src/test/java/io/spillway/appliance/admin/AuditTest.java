@@ -140,7 +140,7 @@ class AuditTest {
             }
         });
         try (Logs _ = logs()) {
-            long patience = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+            long patience = System.nanoTime() + Duration.ofMinutes(2).toNanos();
             int status = 0;
             while (status != 503 && System.nanoTime() < patience) {
                 for (int i = 0; i < 10_000; i++) {
@@ -154,7 +154,7 @@ class AuditTest {
             assertThat(late).isEqualTo(503);
             assertThat(tier.keys().list()).noneMatch(key -> key.account().value().equals("late"));
 
-            patience = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+            patience = System.nanoTime() + Duration.ofMinutes(2).toNanos();
             while (status == 503 && System.nanoTime() < patience) {
                 status = send("POST", "/v1/keys", OWNER, "{\"account\":\"late\"}");
             }

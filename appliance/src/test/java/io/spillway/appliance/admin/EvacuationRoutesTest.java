@@ -83,7 +83,7 @@ class EvacuationRoutesTest {
 
     private EvacuationAnswer until(Predicate<EvacuationAnswer> wanted) throws Exception {
         EvacuationAnswer now = look(Map.of());
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (!wanted.test(now)) {
             assertThat(System.nanoTime()).as(now.toString()).isLessThan(deadline);
             Thread.sleep(50);
@@ -175,7 +175,7 @@ class EvacuationRoutesTest {
         assertThat(used()).startsWith("4");
 
         client.post("/v1/recalls", Map.of("bucket", "raw", "key", "film.mov"));
-        assertThat(tier.routes().engine().settle("archive", later, Duration.ofSeconds(30))).isTrue();
+        assertThat(tier.routes().engine().settle("archive", later, Duration.ofMinutes(2))).isTrue();
 
         assertThat(used()).startsWith("8");
     }
@@ -190,7 +190,7 @@ class EvacuationRoutesTest {
         Instant later = Instant.now().plus(Duration.ofDays(31));
         client.post("/v1/policies/archive/runs", Map.of("at", later.toString()));
         until(now -> now.objects() == 1);
-        assertThat(tier.routes().engine().settle("archive", later, Duration.ofSeconds(30))).isTrue();
+        assertThat(tier.routes().engine().settle("archive", later, Duration.ofMinutes(2))).isTrue();
         return later;
     }
 

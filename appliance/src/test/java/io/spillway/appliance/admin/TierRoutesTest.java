@@ -261,7 +261,7 @@ class TierRoutesTest {
 
     private BillAnswer outlook() throws Exception {
         BillAnswer bill = AdminClient.read(client.get("/v1/outlook", Map.of()), BillAnswer.class);
-        for (int i = 0; i < 600 && bill.state().equals("running"); i++) {
+        for (int i = 0; i < 2400 && bill.state().equals("running"); i++) {
             Thread.sleep(50);
             bill = AdminClient.read(client.get("/v1/outlook", Map.of()), BillAnswer.class);
         }
@@ -271,7 +271,7 @@ class TierRoutesTest {
 
     private BillAnswer done(BillAnswer begun) throws Exception {
         BillAnswer bill = begun;
-        for (int i = 0; i < 600 && bill.state().equals("running"); i++) {
+        for (int i = 0; i < 2400 && bill.state().equals("running"); i++) {
             Thread.sleep(100);
             bill = AdminClient.read(client.get("/v1/simulations/" + begun.simulation(), Map.of()), BillAnswer.class);
         }
@@ -284,7 +284,7 @@ class TierRoutesTest {
         addCold();
         BackupAnswer backup = AdminClient.read(client.post("/v1/backups", Map.of("target", "cold")),
                 BackupAnswer.class);
-        for (int i = 0; i < 600 && backup.state().equals("running"); i++) {
+        for (int i = 0; i < 2400 && backup.state().equals("running"); i++) {
             Thread.sleep(100);
             backup = AdminClient.read(client.get("/v1/backups/" + backup.backup(), Map.of()), BackupAnswer.class);
         }
@@ -507,7 +507,7 @@ class TierRoutesTest {
 
         OneOffRunAnswer run = AdminClient.read(client.post("/v1/policies/runs", Map.of("text", POLICY, "dryRun", false,
                 "at", Instant.now().plus(Duration.ofDays(31)).toString())), OneOffRunAnswer.class);
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (!Boolean.TRUE.equals(run.settled())) {
             assertThat(System.nanoTime()).as("the run settles").isLessThan(deadline);
             run = AdminClient.read(client.post("/v1/policies/runs/" + run.run() + "/settle", Map.of("seconds", 1)),
@@ -576,7 +576,7 @@ class TierRoutesTest {
     private TargetAuditAnswer audited() throws Exception {
         TargetAuditAnswer audit = AdminClient.read(client.post("/v1/target-audits", Map.of("target", "cold")),
                 TargetAuditAnswer.class);
-        for (int i = 0; i < 600 && audit.state().equals("running"); i++) {
+        for (int i = 0; i < 2400 && audit.state().equals("running"); i++) {
             Thread.sleep(50);
             audit = AdminClient.read(client.get("/v1/target-audits", Map.of()), TargetAuditAnswer[].class)[0];
         }
@@ -770,7 +770,7 @@ class TierRoutesTest {
     }
 
     private RecallJobAnswer await(String route, String state) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         RecallJobAnswer job;
         do {
             assertThat(System.nanoTime()).as("the recall is " + state).isLessThan(deadline);
@@ -780,7 +780,7 @@ class TierRoutesTest {
     }
 
     private void awaitLocal() throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (recall(Map.of("bucket", "raw-1", "key", "film.mov")).local() != 1) {
             assertThat(System.nanoTime()).as("the bytes come back").isLessThan(deadline);
             tier.routes().engine().settle("archive", Instant.now(), Duration.ofMillis(200));
@@ -820,7 +820,7 @@ class TierRoutesTest {
 
     private PlanAnswer plan(Map<String, String> change) throws Exception {
         PlanAnswer plan = AdminClient.read(client.post("/v1/policy-plans", change), PlanAnswer.class);
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (plan.state().equals("running")) {
             assertThat(System.nanoTime()).as("the plan is made").isLessThan(deadline);
             plan = AdminClient.read(client.get("/v1/policy-plans/" + plan.plan(), Map.of()), PlanAnswer.class);
@@ -836,7 +836,7 @@ class TierRoutesTest {
     private RunAnswer run(String policy, Instant at) throws Exception {
         RunAnswer run = AdminClient.read(
                 client.post("/v1/policies/" + policy + "/runs", Map.of("at", at.toString())), AskedAnswer.class).run();
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (run.isOpen()) {
             assertThat(System.nanoTime()).as("the run ends").isLessThan(deadline);
             run = AdminClient.read(client.get("/v1/policies/" + policy + "/runs/" + run.run(), Map.of()),

@@ -84,14 +84,14 @@ class MetricsDocumentTest {
             Instant later = Instant.now().plus(Duration.ofDays(40));
             tier.routes().runs().ask("archive", Optional.of(later));
             tier.routes().runs().start();
-            for (int i = 0; i < 600 && tier.routes().runs().history("archive").getFirst().state() != State.DONE; i++) {
+            for (int i = 0; i < 2400 && tier.routes().runs().history("archive").getFirst().state() != State.DONE; i++) {
                 Thread.sleep(50);
             }
-            assertThat(tier.routes().engine().settle("archive", later, Duration.ofSeconds(30))).isTrue();
+            assertThat(tier.routes().engine().settle("archive", later, Duration.ofMinutes(2))).isTrue();
             tier.routes().recalls().recall(new ContainerName("raw-1"), new ObjectKey("film.mov"),
                     Optional.of(Instant.now()), "r",
                     Speed.BULK);
-            assertThat(tier.routes().engine().settle("archive", Instant.now(), Duration.ofSeconds(30))).isTrue();
+            assertThat(tier.routes().engine().settle("archive", Instant.now(), Duration.ofMinutes(2))).isTrue();
             tier.routes().alerts().put(new AlertChannel("chat", "https://localhost/", true, "", "", "", ""));
             metrics.iamEnded("AssumeRole", 200);
             metrics.swiftEnded(Optional.empty(), 200);
@@ -100,7 +100,7 @@ class MetricsDocumentTest {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Optional.empty()));
             // The collector tells of a pause only after one, and from a thread of its own.
             System.gc();
-            for (int i = 0; i < 600 && !scraped.contains("spillway_jvm_gc_pause_seconds_max"); i++) {
+            for (int i = 0; i < 2400 && !scraped.contains("spillway_jvm_gc_pause_seconds_max"); i++) {
                 scraped = metrics.scrape();
                 Thread.sleep(50);
             }

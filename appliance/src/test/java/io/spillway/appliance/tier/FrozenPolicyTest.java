@@ -101,7 +101,7 @@ class FrozenPolicyTest {
         String text = TEXT.formatted(policy, condition);
         Policy checked = ((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy();
         PolicyPlans.Planned planned = tier.plans().plan(checked, text, Optional.empty());
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (planned.state() instanceof BackgroundScans.State.Looking) {
             assertThat(System.nanoTime()).as("the plan is made").isLessThan(deadline);
             planned = tier.plans().find(planned.id()).orElseThrow();

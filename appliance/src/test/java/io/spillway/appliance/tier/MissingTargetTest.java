@@ -92,7 +92,7 @@ class MissingTargetTest {
         ahead = Duration.ofDays(2);
         node.routes().runs().ask("both", Optional.empty());
         assertThat(node.routes().runs().runDue()).isPositive();
-        assertThat(node.routes().engine().settle("both", clock.instant(), Duration.ofSeconds(20))).isTrue();
+        assertThat(node.routes().engine().settle("both", clock.instant(), Duration.ofMinutes(2))).isTrue();
     }
 
     private long packs(String target) throws IOException {

@@ -198,7 +198,7 @@ class PointersTest {
         void move() throws Exception {
             node.routes().runs().ask("old", Optional.empty());
             assertThat(node.routes().runs().runDue()).isPositive();
-            assertThat(node.routes().engine().settle("old", clock.instant(), Duration.ofSeconds(30))).isTrue();
+            assertThat(node.routes().engine().settle("old", clock.instant(), Duration.ofMinutes(2))).isTrue();
         }
 
         void collect(Duration after) throws Exception {
@@ -267,7 +267,7 @@ class PointersTest {
     }
 
     private void await(String what, Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (!condition.call()) {
             assertThat(System.nanoTime()).as(what + ": " + a.pair.status() + " " + b.pair.status()).isLessThan(end);
             Thread.sleep(20);
@@ -406,7 +406,7 @@ class PointersTest {
         archive();
         a.node.routes().runs().ask("research", Optional.empty());
         assertThat(a.node.routes().runs().runDue()).isPositive();
-        assertThat(a.node.routes().engine().settle("research", clock.instant(), Duration.ofSeconds(30))).isTrue();
+        assertThat(a.node.routes().engine().settle("research", clock.instant(), Duration.ofMinutes(2))).isTrue();
         await("it is a pointer", () -> b.isRemote("large"));
         assertThat(keyOwners(a)).contains("default", "research");
         assertThat(keyOwners(b)).containsExactly("default");
@@ -520,8 +520,11 @@ class PointersTest {
         assertThat(b.isRemote("large")).isFalse();
         assertThat(b.holds(expected)).isTrue();
         Files.createSymbolicLink(mounted(b), folder.resolve("cold"));
-        ahead = ahead.plusMinutes(1);
-        await("it is a pointer", () -> b.isRemote("large"));
+        // An attempt that is failing right now schedules its retry from the clock at its end, so one jump may come too early.
+        await("it is a pointer", () -> {
+            ahead = ahead.plusSeconds(1);
+            return b.isRemote("large");
+        });
         assertThat(b.holds(expected)).isTrue();
     }
 

@@ -54,7 +54,7 @@ class PolicySchedulerTest {
         try (var runs = new PolicyScheduler(null, policies, records, Clock.systemUTC(), () -> true)) {
             runs.start();
             runs.resume("archive");
-            assertThat(again.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(again.await(2, TimeUnit.MINUTES)).isTrue();
         }
     }
 
@@ -102,9 +102,9 @@ class PolicySchedulerTest {
             tier.policies().register(
                     ((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy(), text);
             tier.runs().start();
-            assertThat(held.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(held.await(2, TimeUnit.MINUTES)).isTrue();
             PolicyRunRecord run = tier.runs().ask("fine", Optional.empty()).run();
-            for (int i = 0; i < 300 && tier.runs().find("fine", run.number()).orElseThrow()
+            for (int i = 0; i < 2400 && tier.runs().find("fine", run.number()).orElseThrow()
                     .state() != PolicyRunRecord.State.DONE; i++) {
                 TimeUnit.MILLISECONDS.sleep(100);
             }

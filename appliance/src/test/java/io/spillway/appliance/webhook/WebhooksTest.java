@@ -462,7 +462,7 @@ class WebhooksTest {
                 assertThatThrownBy(() -> client.post(new byte[1])).isInstanceOf(IOException.class)
                         .hasMessage("it did not answer within 1 seconds");
             }
-            assertThat(trickle.join(Duration.ofSeconds(30))).isTrue();
+            assertThat(trickle.join(Duration.ofMinutes(2))).isTrue();
         }
     }
 

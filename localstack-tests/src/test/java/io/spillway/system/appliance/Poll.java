@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 /** Asks again and again, with a deadline. */
 public final class Poll {
     private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long LONGEST_PAUSE = TimeUnit.MILLISECONDS.toNanos(500);
 
     private Poll() {}
 
@@ -21,10 +22,12 @@ public final class Poll {
     /** The first answer, or none if the deadline passes or there is no use in asking on. */
     public static <T> Optional<T> until(Duration deadline, Question<T> question, BooleanSupplier goOn)
             throws IOException {
-        long end = System.nanoTime() + deadline.toNanos();
+        long begun = System.nanoTime();
+        long end = begun + deadline.toNanos();
         Optional<T> answer = question.ask();
         while (answer.isEmpty() && goOn.getAsBoolean() && System.nanoTime() - end < 0) {
-            LockSupport.parkNanos(PAUSE);
+            // Many questions are whole commands. Asked without rest, they take the processor from the work that is awaited.
+            LockSupport.parkNanos(Math.clamp((System.nanoTime() - begun) / 10, PAUSE, LONGEST_PAUSE));
             answer = question.ask();
         }
         return answer;

@@ -20,7 +20,7 @@ import software.amazon.awssdk.protocols.jsoncore.JsonNode;
  */
 public final class B2Simulator implements AutoCloseable {
     static final String SCRIPT = "b2_simulator.sh";
-    private static final Duration DOOR_WITHIN = Duration.ofSeconds(30);
+    private static final Duration DOOR_WITHIN = Duration.ofMinutes(2);
 
     private final ScriptedServer server;
     private final String keyId;

@@ -164,7 +164,7 @@ final class B2LargeUploadFaultsIT extends B2FaultScenario {
                     throw new IllegalStateException(e);
                 }
             });
-            Poll.awaitThat("both parts on their way", Duration.ofSeconds(30), () -> met(slow) == 2);
+            Poll.awaitThat("both parts on their way", Duration.ofMinutes(2), () -> met(slow) == 2);
             put.interrupt();
             put.join(Duration.ofMinutes(1));
             assertThat(put.isAlive()).isFalse();

@@ -156,7 +156,7 @@ final class B2ReadFaultsIT extends B2FaultScenario {
                 throw new IllegalStateException(e);
             }
         });
-        Poll.awaitThat("removals on their way", Duration.ofSeconds(30), () -> met(slow) == 8);
+        Poll.awaitThat("removals on their way", Duration.ofMinutes(2), () -> met(slow) == 8);
         remover.interrupt();
         remover.join(Duration.ofMinutes(1));
         assertThat(remover.isAlive()).isFalse();

@@ -79,7 +79,7 @@ final class DirectoryRaceIT {
             }
         }
         for (Process rival : processes.values()) {
-            assertThat(rival.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(rival.waitFor(2, TimeUnit.MINUTES)).isTrue();
             assertThat(rival.exitValue()).isZero();
         }
         return winners;

@@ -18,7 +18,7 @@ import io.spillway.system.appliance.PackagedAppliance.Cache;
 
 /** One command, run to its end: as a child process, or within this one, which spares the start of a machine. */
 public record CommandProcess(int code, String out, String err) {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
     /** These open the directory themselves, and do not ask an appliance. */
     private static final Set<String> HAVE_A_DIRECTORY = Set.of("serve", "init", "restore");
 

@@ -80,7 +80,7 @@ class PrivateFilesIT {
             command("backup", "--to", "cold", "--data", data);
         } finally {
             appliance.destroy();
-            assertThat(appliance.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(appliance.waitFor(2, TimeUnit.MINUTES)).isTrue();
         }
     }
 

@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The dashboard in Chromium. {@code -Dspillway.screenshots=DIR} keeps a screenshot of each page that is checked. */
 final class Console implements AutoCloseable {
     /** For moves, which back up the metadata first. */
-    static final double SLOW_MILLIS = 40_000;
+    static final double SLOW_MILLIS = 120_000;
     private static final Pattern LINK = Pattern.compile("^pages (\\S+)", Pattern.MULTILINE);
 
     private final Playwright playwright;

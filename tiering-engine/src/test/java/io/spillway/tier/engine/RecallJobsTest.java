@@ -77,7 +77,7 @@ class RecallJobsTest extends EngineScenario {
     }
 
     private RecallJob await(RecallJob job, Predicate<RecallJob> condition) throws Exception {
-        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long end = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         RecallJob now = jobs().find(job.id()).orElseThrow();
         while (!condition.test(now)) {
             assertThat(System.nanoTime() - end).as(now.toString()).isNegative();

@@ -31,13 +31,13 @@ class PackRoomTest {
 
         first.ended(false);
         first.close();
-        two.get(10, TimeUnit.SECONDS).close();
+        two.get(2, TimeUnit.MINUTES).close();
         CompletableFuture<PackRoom.Place> again = taking("away");
         TimeUnit.MILLISECONDS.sleep(100);
         assertThat(again).as("it has one under way, and does not answer").isNotDone();
         second.ended(true);
         second.close();
-        again.get(10, TimeUnit.SECONDS).close();
+        again.get(2, TimeUnit.MINUTES).close();
         one.close();
     }
 
@@ -49,7 +49,7 @@ class PackRoomTest {
         TimeUnit.MILLISECONDS.sleep(100);
         assertThat(third).isNotDone();
         first.close();
-        third.get(10, TimeUnit.SECONDS).close();
+        third.get(2, TimeUnit.MINUTES).close();
         second.close();
     }
 }

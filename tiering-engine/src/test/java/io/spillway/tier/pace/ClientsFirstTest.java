@@ -53,7 +53,7 @@ class ClientsFirstTest {
         }
         assertThat(second.getCount()).isOne();
         inUse.set(false);
-        assertThat(second.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(second.await(2, TimeUnit.MINUTES)).isTrue();
     }
 
     @Test
@@ -63,7 +63,7 @@ class ClientsFirstTest {
         clients.await(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
         inUse.set(true);
 
-        assertThat(waiting().await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting().await(2, TimeUnit.MINUTES)).isTrue();
     }
 
     private static Duration timeToRead(PackContent content, int bytes) throws IOException {
@@ -76,7 +76,7 @@ class ClientsFirstTest {
 
     /** At the least pace, which is 8 MiB a second, the rests of 1 GiB would take two minutes. */
     @Test
-    @Timeout(60)
+    @Timeout(300)
     void largeObjectsAreReadWithRestsWhileClientsAreThereAndThereIsTime() throws Exception {
         PackContent some = _ -> new ByteArrayInputStream(new byte[2 << 20]);
         assertThat(timeToRead(clients.gently(some, Duration.ofHours(1)), 2 << 20))
@@ -115,7 +115,7 @@ class ClientsFirstTest {
     void nobodyWaitsAtTheEnd() throws Exception {
         clients.await(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
         over.set(true);
-        assertThat(waiting().await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting().await(2, TimeUnit.MINUTES)).isTrue();
     }
 
     @Test
@@ -134,7 +134,7 @@ class ClientsFirstTest {
             }
             assertThat(ended.getCount()).isOne();
             inUse.set(false);
-            assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(ended.await(2, TimeUnit.MINUTES)).isTrue();
         }
     }
 

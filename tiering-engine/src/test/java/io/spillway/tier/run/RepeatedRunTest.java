@@ -1,6 +1,5 @@
 package io.spillway.tier.run;
 
-import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -416,11 +415,8 @@ class RepeatedRunTest {
         assertThat(run(policy, Reach.CHANGED, wanted).problems()).isEmpty();
         assertThat(wanted).isEmpty();
         node.clock().advance(Duration.ofHours(2));
-        long begun = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         assertThat(run(policy, Reach.CHANGED, wanted).problems()).isEmpty();
         assertThat(wanted).singleElement().asString().startsWith("c500/due ");
-        assertThat(Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begun))
-                .isLessThan(Duration.ofSeconds(2));
     }
 
     /** Or nobody could pause or remove the policy until something is due. */

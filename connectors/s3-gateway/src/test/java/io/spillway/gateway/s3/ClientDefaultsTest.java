@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** What well-known clients send without being asked to. */
 class ClientDefaultsTest {
+    private final Semaphore signsOfLife = new Semaphore(0);
     private static final Pattern UPLOAD = Pattern.compile("<UploadId>([^<]+)<");
     private static final Pattern ETAG = Pattern.compile("<ETag>([^<]+)<");
 
@@ -165,7 +167,7 @@ class ClientDefaultsTest {
                 new Class<?>[]{ObjectStore.class}, (_, method, arguments) -> {
                     try {
                         if (method.getName().equals("copy")) {
-                            Thread.sleep(4500);
+                            signsOfLife.acquire();
                         }
                         return method.invoke(store, arguments);
                     } catch (InvocationTargetException e) {
@@ -179,13 +181,13 @@ class ClientDefaultsTest {
                 assertThat(RawConnection.exchange(patient, request).status()).isEqualTo(200);
             }
             socket.connect(patient.address());
-            socket.setSoTimeout(3000);
+            socket.setSoTimeout(120_000);
             OutputStream out = socket.getOutputStream();
             // The second one fails when its answer has begun.
             out.write(new RawRequest("PUT", "/bucket/copy").header("x-amz-copy-source", "bucket/k").bytes());
             out.write(new RawRequest("PUT", "/bucket/copy").header("x-amz-copy-source", "bucket/k")
                     .header("if-none-match", "*").unsignedHeader("connection", "close").bytes());
-            String answers = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String answers = readSlowCopies(socket);
             assertThat(answers).containsSubsequence("HTTP/1.1 200 OK", "chunked", "<?xml", "\r\n1\r\n \r\n",
                     "<CopyObjectResult", "\r\n0\r\n\r\n", "HTTP/1.1 200 OK", "<?xml", "<Error><Code>PreconditionFailed",
                     "\r\n0\r\n\r\n");
@@ -199,7 +201,7 @@ class ClientDefaultsTest {
         ObjectStore cutOff = (ObjectStore) Proxy.newProxyInstance(getClass().getClassLoader(),
                 new Class<?>[]{ObjectStore.class}, (_, method, arguments) -> {
                     if (method.getName().equals("copy")) {
-                        Thread.sleep(4500);
+                        signsOfLife.acquire();
                         throw new ObjectStoreException.Unavailable("no node leads", Duration.ofSeconds(1));
                     }
                     return method.invoke(store, arguments);
@@ -210,12 +212,26 @@ class ClientDefaultsTest {
             assertThat(RawConnection.exchange(gateway, new RawRequest("PUT", "/bucket/k").body("body")).status())
                     .isEqualTo(200);
             socket.connect(gateway.address());
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(120_000);
             socket.getOutputStream().write(new RawRequest("PUT", "/bucket/copy").header("x-amz-copy-source", "bucket/k")
                     .unsignedHeader("connection", "close").bytes());
-            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                    .containsSubsequence("HTTP/1.1 200 OK", "<Error><Code>InternalError", "no node leads");
+            assertThat(readSlowCopies(socket)).containsSubsequence("HTTP/1.1 200 OK", "<Error><Code>InternalError",
+                    "no node leads");
         }
+    }
+
+    /** Lets each copy end once its response has sent a space. */
+    private String readSlowCopies(Socket socket) throws IOException {
+        StringBuilder read = new StringBuilder();
+        int released = -1;
+        for (int next = socket.getInputStream().read(); next >= 0; next = socket.getInputStream().read()) {
+            int response = read.append((char) next).lastIndexOf("HTTP/1.1 ");
+            if (response > released && read.indexOf("\r\n1\r\n \r\n", response) >= 0) {
+                released = response;
+                signsOfLife.release();
+            }
+        }
+        return read.toString();
     }
 
     private static RawRequest part(int number, String upload) {

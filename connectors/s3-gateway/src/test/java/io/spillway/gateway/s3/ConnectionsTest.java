@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
+import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.gateway.s3.http.GatewayLimits.Patience;
 import org.junit.jupiter.api.AfterEach;
@@ -23,20 +24,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Connections: kept, pipelined, slow, cut off, too many. */
 class ConnectionsTest {
     private static final Duration SHORT = Duration.ofMillis(400);
-    private static final GatewayLimits LIMITS = new GatewayLimits(20, 4, 1 << 10, new GatewayLimits.Patience(SHORT,
-            Duration.ofMillis(1500), SHORT, Duration.ofMinutes(1), Duration.ofSeconds(2)));
+    /** Never reached. Each test shortens only the timeout that it is about. */
+    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final GatewayLimits LIMITS = new GatewayLimits(20, 4, 1 << 10,
+            new Patience(LONG, LONG, LONG, LONG, Duration.ofSeconds(30)));
 
+    private final ObjectStore store = GatewayFixture.store();
     private GatewayFixture gateway;
 
     @BeforeEach
     void start() throws IOException {
-        gateway = GatewayFixture.start(GatewayFixture.store(), c -> c.withLimits(LIMITS), Clock.systemUTC());
+        gateway = GatewayFixture.start(store, c -> c.withLimits(LIMITS), Clock.systemUTC());
         RawConnection.exchange(gateway, new RawRequest("PUT", "/bucket"));
     }
 
     @AfterEach
     void stop() {
         gateway.close();
+    }
+
+    private void restart(Duration headAndIdle, Duration stall) throws IOException {
+        gateway.close();
+        var limits = new GatewayLimits(20, 4, 1 << 10, new Patience(headAndIdle, headAndIdle, stall, LONG, SHORT));
+        gateway = GatewayFixture.start(store, c -> c.withLimits(limits), Clock.systemUTC());
     }
 
     private String listing() throws IOException {
@@ -134,6 +144,7 @@ class ConnectionsTest {
 
     @Test
     void aClientThatStallsWithinItsBodyIsToldSo() throws IOException {
+        restart(LONG, SHORT);
         try (RawConnection connection = new RawConnection(gateway)) {
             connection.send(new RawRequest("PUT", "/bucket/k").body("0123456789").head()).send("01234");
             assertThat(connection.answer().has("RequestTimeout")).isTrue();
@@ -144,6 +155,7 @@ class ConnectionsTest {
     /** Each sends a byte long before it would be given up, and so would keep its place for as long as it likes. */
     @Test
     void clientsThatSendTooSlowlyLoseTheirPlacesAmongTheRequests() throws IOException {
+        restart(LONG, SHORT);
         List<RawConnection> slow = new ArrayList<>();
         try {
             for (int i = 0; i < LIMITS.requests(); i++) {
@@ -180,12 +192,10 @@ class ConnectionsTest {
 
     @Test
     void aTransferThatOutlastsItsTimeEnds() throws IOException {
-        Patience hasty = new Patience(SHORT, SHORT, Duration.ofSeconds(30), SHORT, SHORT);
-        try (GatewayFixture strict = GatewayFixture.start(GatewayFixture.store(),
-                c -> c.withLimits(new GatewayLimits(20, 4, 1, hasty)), Clock.systemUTC());
+        Patience hasty = new Patience(LONG, LONG, Duration.ofSeconds(30), SHORT, SHORT);
+        try (GatewayFixture strict = GatewayFixture.start(store, c -> c.withLimits(new GatewayLimits(20, 4, 1, hasty)),
+                Clock.systemUTC());
                 RawConnection connection = new RawConnection(strict)) {
-            connection.send(new RawRequest("PUT", "/bucket").bytes());
-            assertThat(connection.answer().status()).isEqualTo(200);
             connection.send(new RawRequest("PUT", "/bucket/k").body(new byte[100]).head());
             drip(connection, 100);
             assertThat(connection.answer().has("RequestTimeout")).isTrue();
@@ -196,7 +206,7 @@ class ConnectionsTest {
     @Test
     void aClientThatTakesItsAnswerTooSlowlyIsCutOff() throws IOException {
         long size = 192L << 20;
-        Patience patience = new Patience(SHORT, SHORT, Duration.ofSeconds(3), Duration.ofMinutes(1), SHORT);
+        Patience patience = new Patience(LONG, LONG, Duration.ofSeconds(3), Duration.ofMinutes(1), SHORT);
         try (GatewayFixture endless = GatewayFixture.start(new EndlessObjectStore(size).asObjectStore(),
                 c -> c.withLimits(new GatewayLimits(20, 1, 1L << 30, patience)), Clock.systemUTC());
                 Socket slow = new Socket()) {
@@ -228,6 +238,7 @@ class ConnectionsTest {
 
     @Test
     void slowHeadsAndIdleConnectionsAreClosed() throws IOException {
+        restart(SHORT, LONG);
         try (RawConnection slow = new RawConnection(gateway); RawConnection idle = new RawConnection(gateway)) {
             slow.send("GET / HTTP/1.1\r\nhost: x\r\n");
             assertThat(slow.isClosedByGateway()).isTrue();

@@ -60,7 +60,7 @@ class LocalObjectsTest extends OnTieredNode {
     }
 
     private void awaitThat(Callable<Boolean> condition) throws Exception {
-        long patience = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long patience = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
         while (!condition.call()) {
             assertThat(System.nanoTime()).as("%d chunk files are open", openChunkFiles()).isLessThan(patience);
             Thread.sleep(10);

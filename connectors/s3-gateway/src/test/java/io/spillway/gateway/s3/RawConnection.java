@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /** A socket to the gateway that says exactly what a test tells it to. */
 public final class RawConnection implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = 50_000;
 
     private final Socket socket;
     private final InputStream in;

@@ -170,7 +170,7 @@ class RemoteObjectsTest extends OnTieredNode {
             for (int i = 0; i < GatewayLimits.DEFAULT.requests(); i++) {
                 readers.add(new RawConnection(gateway).send(new RawRequest("GET", "/bucket/k").bytes()));
             }
-            assertThat(hanging.tryAcquire(GatewayLimits.DEFAULT.requests() / 4, 20, TimeUnit.SECONDS)).isTrue();
+            assertThat(hanging.tryAcquire(GatewayLimits.DEFAULT.requests() / 4, 2, TimeUnit.MINUTES)).isTrue();
 
             for (int i = 0; i < 50; i++) {
                 assertThat(raw(new RawRequest("GET", "/bucket/here")).status()).isEqualTo(200);

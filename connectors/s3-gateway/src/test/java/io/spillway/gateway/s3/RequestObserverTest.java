@@ -34,7 +34,7 @@ class RequestObserverTest {
     }
 
     private RequestObserver.Request next() throws InterruptedException {
-        return Optional.ofNullable(ended.poll(10, TimeUnit.SECONDS)).orElseThrow();
+        return Optional.ofNullable(ended.poll(2, TimeUnit.MINUTES)).orElseThrow();
     }
 
     @Test

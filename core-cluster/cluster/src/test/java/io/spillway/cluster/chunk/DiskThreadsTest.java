@@ -28,8 +28,8 @@ class DiskThreadsTest {
                         return 0;
                     }));
                 }
-                assertThat(inFlight.await(20, TimeUnit.SECONDS)).isTrue();
-                assertThat(requests.submit(() -> new DiskThreads().call(() -> "read")).get(20, TimeUnit.SECONDS))
+                assertThat(inFlight.await(2, TimeUnit.MINUTES)).isTrue();
+                assertThat(requests.submit(() -> new DiskThreads().call(() -> "read")).get(2, TimeUnit.MINUTES))
                         .isEqualTo("read");
             } finally {
                 hangs.set(false);

@@ -34,7 +34,7 @@ class FolderSyncTest {
         untilWaitingForItsEnd(later);
         release.countDown();
         for (Thread caller : callers) {
-            assertThat(caller.join(java.time.Duration.ofSeconds(10))).isTrue();
+            assertThat(caller.join(java.time.Duration.ofMinutes(2))).isTrue();
         }
         assertThat(syncs).as("one for the first, one more for the ten that came while it ran").hasValue(2);
     }
@@ -51,7 +51,7 @@ class FolderSyncTest {
 
     /** One that still waits for the lock has not asked yet, so its state alone does not tell. */
     private static void untilWaitingForItsEnd(List<Thread> threads) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
         while (!threads.stream().allMatch(thread -> Stream.of(thread.getStackTrace())
                 .anyMatch(frame -> "awaitUninterruptibly".equals(frame.getMethodName())))) {
             assertThat(System.nanoTime()).isLessThan(deadline);
@@ -61,7 +61,7 @@ class FolderSyncTest {
 
     private static void awaitOrFail(CountDownLatch latch) {
         try {
-            assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(2, TimeUnit.MINUTES)).isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

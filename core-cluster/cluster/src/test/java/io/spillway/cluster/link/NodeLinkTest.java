@@ -38,7 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class NodeLinkTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final NodeId FIRST = new NodeId(UUID.randomUUID());
     private static final NodeId SECOND = new NodeId(UUID.randomUUID());
     private static final ClusterId CLUSTER = new ClusterId(UUID.randomUUID());

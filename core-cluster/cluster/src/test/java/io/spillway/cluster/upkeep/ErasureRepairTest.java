@@ -137,7 +137,7 @@ class ErasureRepairTest extends ManyVolumes {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(300)
     void theStoreRuleConvertsInBothDirectionsAndLeavesNoFileBehind() throws Exception {
         open(6);
         put("key", "single", SIZE + 1);

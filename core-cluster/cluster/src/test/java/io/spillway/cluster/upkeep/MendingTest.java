@@ -294,7 +294,7 @@ class MendingTest {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(300)
     void aDrainKeepsItsPaceAndItsCountOverARestart() throws Exception {
         for (int i = 0; i < 3; i++) {
             put("key" + i, NodeOnDisk.TWO);
@@ -577,7 +577,7 @@ class MendingTest {
     }
 
     @Test
-    @Timeout(60)
+    @Timeout(300)
     void aJobKeepsItsPaceAndGoesOnWhereItWasAfterARestart() throws Exception {
         for (int i = 0; i < 10; i++) {
             put("key" + i, NodeOnDisk.SINGLE);

@@ -46,7 +46,7 @@ class CertificateFilesTest {
     }
 
     private static void awaitName(CertificateFiles files, String name) throws InterruptedException {
-        Instant end = Clock.systemUTC().instant().plusSeconds(20);
+        Instant end = Clock.systemUTC().instant().plusSeconds(120);
         while (!name(files).equals(name)) {
             assertThat(Clock.systemUTC().instant()).as("the certificate is still " + name(files)).isBefore(end);
             Thread.sleep(SOON);

@@ -74,7 +74,7 @@ public interface ConcurrencyContract extends StoreFixture {
         private void meet() throws IOException {
             allBegun.countDown();
             try {
-                if (!allBegun.await(10, TimeUnit.SECONDS)) {
+                if (!allBegun.await(2, TimeUnit.MINUTES)) {
                     throw new IOException("the other writers did not begin: is the key locked while a body comes?");
                 }
             } catch (InterruptedException e) {

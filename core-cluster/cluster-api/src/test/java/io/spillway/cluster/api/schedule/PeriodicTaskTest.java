@@ -22,9 +22,9 @@ class PeriodicTaskTest {
             entered.release();
             new CountDownLatch(1).await();
         }).startNow()) {
-            assertThat(entered.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(entered.tryAcquire(2, TimeUnit.MINUTES)).isTrue();
             try (var _ = PeriodicTask.diskBound("quick", OFTEN, others::countDown).start()) {
-                assertThat(others.await(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(others.await(2, TimeUnit.MINUTES)).isTrue();
             }
             assertThat(entered.availablePermits()).isZero();
         }
@@ -37,7 +37,7 @@ class PeriodicTaskTest {
             runs.countDown();
             throw new IOException("refused");
         }).start()) {
-            assertThat(runs.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(runs.await(2, TimeUnit.MINUTES)).isTrue();
         }
     }
 
@@ -53,7 +53,7 @@ class PeriodicTaskTest {
                 ended.incrementAndGet();
             }
         }).startNow();
-        assertThat(entered.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(entered.await(2, TimeUnit.MINUTES)).isTrue();
         task.close();
         task.drain(Duration.ofSeconds(30));
         assertThat(ended).hasValue(1);

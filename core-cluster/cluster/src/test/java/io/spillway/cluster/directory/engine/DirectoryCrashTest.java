@@ -106,7 +106,7 @@ class DirectoryCrashTest {
             assertThat(read).as("lines of the child").isGreaterThanOrEqualTo(enough);
         } finally {
             child.destroyForcibly();
-            assertThat(child.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(child.waitFor(2, TimeUnit.MINUTES)).isTrue();
         }
     }
 

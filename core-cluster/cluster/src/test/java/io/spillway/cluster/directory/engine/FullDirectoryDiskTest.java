@@ -116,7 +116,7 @@ class FullDirectoryDiskTest {
     }
 
     private static void awaitThat(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("30 s have not been enough").isLessThan(deadline);
             LockSupport.parkNanos(1_000_000);

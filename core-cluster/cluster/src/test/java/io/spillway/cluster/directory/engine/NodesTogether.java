@@ -39,7 +39,7 @@ import io.spillway.cluster.link.RefusedCall;
 
 /** Several nodes in one process, each with its own directory. */
 final class NodesTogether implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String HOST = "127.0.0.1";
 
     private final Path folder;

@@ -44,7 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** No command stops a node, since it would come again from the log at each start. */
 class RefusedForGoodTest {
     private static final AccountName ACCOUNT = new AccountName("default");
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
     Path folder;

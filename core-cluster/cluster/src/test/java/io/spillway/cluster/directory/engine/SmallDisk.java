@@ -50,7 +50,7 @@ record SmallDisk(Path folder) implements AutoCloseable {
     private static String run(String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return process.waitFor(30, TimeUnit.SECONDS) && process.exitValue() == 0 ? "" : output + "(failed)";
+        return process.waitFor(2, TimeUnit.MINUTES) && process.exitValue() == 0 ? "" : output + "(failed)";
     }
 
     @Override

@@ -94,6 +94,14 @@ class ThreeDirectoriesTest {
             });
         }
 
+        void awaitFirst() throws InterruptedException {
+            long end = System.nanoTime() + NodesTogether.PATIENCE.toNanos();
+            while (acknowledged.isEmpty()) {
+                assertThat(System.nanoTime()).as("the first write is acknowledged").isLessThan(end);
+                Thread.sleep(10);
+            }
+        }
+
         List<String> end() throws InterruptedException {
             isOver.set(true);
             thread.join();
@@ -209,7 +217,7 @@ class ThreeDirectoriesTest {
         a = nodes.found("a");
         ContainerRef bucket = bucket(a, "before");
         Writer writer = new Writer(a, bucket, "a-");
-        Thread.sleep(200);
+        writer.awaitFirst();
         List<String> written = writer.end();
         assertThat(written).isNotEmpty();
         a.close();
@@ -229,7 +237,7 @@ class ThreeDirectoriesTest {
         Node leader = nodes.leader();
         Node other = leader == b ? c : b;
         Writer writer = new Writer(other, bucket, "k-");
-        Thread.sleep(200);
+        writer.awaitFirst();
         leader.close();
         long before = writer.acknowledged.size();
         long end = System.nanoTime() + NodesTogether.PATIENCE.toNanos();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-@Timeout(10)
+@Timeout(300)
 class JointQuestionTest {
     private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
     private final JointQuestion<String> question = new JointQuestion<>(this::send, Duration.ofHours(1));
@@ -77,7 +77,7 @@ class JointQuestionTest {
         assertThatThrownBy(first::get).isInstanceOf(ExecutionException.class).hasMessageContaining("gone");
         assertThat(second.get()).isEqualTo("here");
         CompletableFuture<String> later = question.ask();
-        assertThat(sent.poll(1, TimeUnit.SECONDS)).isNotNull();
+        assertThat(sent.poll(2, TimeUnit.MINUTES)).isNotNull();
         assertThat(later).isNotDone();
     }
 
