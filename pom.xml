@@ -100,6 +100,8 @@
     <tests.folders>-Djava.io.tmpdir=${tests.folder} -DZstdTempFolder=${tests.folder} -Dio.netty.native.workdir=${tests.folder} -Dorg.sqlite.tmpdir=${tests.folder} -Dorg.apache.ratis.thirdparty.io.netty.native.workdir=${tests.folder}</tests.folders>
     <!-- True where tests mostly wait: Ratis takes a second to close a log. Then four test classes run at once. -->
     <tests.wait>false</tests.wait>
+    <!-- Tests provoke errors, and what is logged of them goes to target/*-reports/CLASS-output.txt. -->
+    <tests.quiet>true</tests.quiet>
     <!-- The long fault matrices: named by the profile "faults", left out of a plain run. -->
     <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs,sso</excluded.test.groups>
     <faults>false</faults>
@@ -309,6 +311,7 @@
             <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders}</argLine>
             <excludedGroups>${excluded.test.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>${tests.quiet}</redirectTestOutputToFile>
             <!-- With more seeds in the profile "faults". -->
             <systemPropertyVariables><spillway.faults>${faults}</spillway.faults></systemPropertyVariables>
             <properties>
@@ -331,6 +334,7 @@
             <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders}</argLine>
             <excludedGroups>${excluded.test.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>${tests.quiet}</redirectTestOutputToFile>
           </configuration>
           <executions>
             <execution>
@@ -415,19 +419,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>lint-scripts</id>
-            <phase>verify</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration><executable>${project.basedir}/.ci/lint</executable></configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -463,6 +454,38 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- The jars alone, for the launcher. Unlike skipped plugins, unbound ones are not even downloaded. -->
+      <id>bare</id>
+      <properties>
+        <exec.skip>true</exec.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions><execution><id>enforce</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><id>default</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <!-- Of tests only. -->
+            <configuration><skip>true</skip></configuration>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>

@@ -15,7 +15,6 @@
     <launcher.lib>${project.build.directory}/spillway/lib</launcher.lib>
     <!-- Cluster traffic in the AOT training. The MinIO benchmark sets it; packages train on their own. -->
     <spillway.training.seconds>0</spillway.training.seconds>
-    <launcher.cache>${project.build.directory}/spillway/startup.aot</launcher.cache>
   </properties>
 
   <dependencies>
@@ -178,29 +177,16 @@
             <phase>package</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <timeout>300000</timeout>
+              <executable>${project.basedir}/src/package/train.sh</executable>
+              <timeout>1200000</timeout>
               <!-- A failed training kills itself, so that it leaves no cache. -->
               <successCodes><successCode>0</successCode><successCode>137</successCode></successCodes>
               <outputFile>${project.build.directory}/training.log</outputFile>
               <arguments>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-Xmx512m</argument>
-                <argument>-Dspillway.training.seconds=${spillway.training.seconds}</argument>
-                <argument>-XX:AOTCacheOutput=${launcher.cache}</argument>
-                <argument>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED</argument>
-                <!-- No machine code in the cache: it would crash a processor with fewer features. -->
-                <argument>-XX:+UnlockDiagnosticVMOptions</argument>
-                <argument>-XX:-AOTAdapterCaching</argument>
-                <argument>-Xlog:disable</argument>
-                <argument>-Xlog:all=error:stderr</argument>
-                <argument>--enable-native-access=ALL-UNNAMED</argument>
-                <argument>--sun-misc-unsafe-memory-access=allow</argument>
-                <argument>-cp</argument>
-                <argument>${launcher.lib}/*</argument>
-                <argument>io.spillway.appliance.training.Training</argument>
+                <argument>${java.home}</argument>
+                <argument>${project.build.directory}/spillway</argument>
                 <argument>${project.build.directory}/training</argument>
-                <argument>${project.build.directory}/spillway/commands.aot</argument>
+                <argument>${spillway.training.seconds}</argument>
               </arguments>
             </configuration>
           </execution>

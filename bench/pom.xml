@@ -36,6 +36,19 @@
   <build>
     <plugins>
       <plugin>
+        <!-- For the scripts of all modules. No module waits for this one, so it runs beside them. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>lint-scripts</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration><executable>${maven.multiModuleProjectDirectory}/.ci/lint</executable></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- bench/run.sh starts the generator from target/lib and the module's jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

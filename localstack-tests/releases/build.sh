@@ -10,7 +10,7 @@ if [[ ! -e $tree/built ]]; then
     git -C "$(dirname "$0")/../.." archive "$commit" | tar -x -C "$tree"
     module=appliance
     if [[ -d $tree/appliance/demo ]]; then module=appliance/demo; fi
-    (cd "$tree" && ./mvnw -B -q -pl "$module" -am package -Dquick -DskipTests -Dspotless.check.skip) >&2
+    (cd "$tree" && ./mvnw -B -q -pl "$module" -am package -Dquick -DskipTests -Dexec.skip -Denforcer.skip -Dspotless.check.skip) >&2
     touch "$tree/built"
 fi
 echo "$tree"

@@ -31,11 +31,7 @@ install -m 644 "$top"/{README.md,CHANGELOG.md,SECURITY.md,LICENSE} "$tree/doc"
 install -m 644 "$sources"/licenses/* "$tree/doc"
 cp -r "$top"/docs "$tree/doc"
 chmod -R u=rwX,go=rX "$tree/doc"
-"$tree/runtime/bin/java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$tree/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -Dspillway.training.seconds=60 \
-    --add-exports=java.base/jdk.internal.module=ALL-UNNAMED \
-    --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$tree/lib/*" \
-    io.spillway.appliance.training.Training "$work/training" "$tree/commands.aot" >"$target/packages.log" 2>&1
+"$top/appliance/src/package/train.sh" "$tree/runtime" "$tree" "$work/training" 60 >"$target/packages.log" 2>&1
 grep 'there is no AOT cache' "$target/packages.log" >&2 || true
 rm -rf "$work/training"
 chmod -R u=rwX,go=rX "$tree"

@@ -27,6 +27,8 @@ public final class FirstLog extends ContextAwareBase implements Configurator {
         logs.getLogger("org.apache.ratis.grpc").setLevel(Level.ERROR);
         // The log interrupts its own writer to stop quickly, and may do so a moment before the writer expects it.
         logs.getLogger("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker").setLevel(Level.ERROR);
+        // All groups have one Raft ID, so each after the first fails to register with JMX, which nothing reads.
+        logs.getLogger("org.apache.ratis.util.JmxRegister").setLevel(Level.OFF);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 }

@@ -30,7 +30,7 @@ public final class Training {
     /** How long a cluster is loaded. Packages and benchmarks set it; other builds skip that part. */
     private static final Duration CLUSTER_LOAD = Duration.ofSeconds(Long.getLong("spillway.training.seconds", 0));
     /** Many times what it takes, and less than the build waits. */
-    private static final Duration LONGEST = Duration.ofMinutes(2).plus(CLUSTER_LOAD);
+    private static final Duration LONGEST = Duration.ofMinutes(10).plus(CLUSTER_LOAD);
 
     private Training() {}
 
