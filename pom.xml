@@ -102,6 +102,7 @@
     <tests.wait>false</tests.wait>
     <!-- Tests provoke errors, and what is logged of them goes to target/*-reports/CLASS-output.txt. -->
     <tests.quiet>true</tests.quiet>
+    <tests.reports>failsafe-reports</tests.reports>
     <!-- The long fault matrices: named by the profile "faults", left out of a plain run. -->
     <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs,sso</excluded.test.groups>
     <faults>false</faults>
@@ -331,6 +332,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
+            <reportsDirectory>${project.build.directory}/${tests.reports}</reportsDirectory>
+            <summaryFile>${project.build.directory}/${tests.reports}/failsafe-summary.xml</summaryFile>
             <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders}</argLine>
             <excludedGroups>${excluded.test.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
