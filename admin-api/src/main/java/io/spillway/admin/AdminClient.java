@@ -31,7 +31,7 @@ public final class AdminClient implements AutoCloseable {
     private static final int NONE = 0;
 
     static {
-        // The appliance closes a connection that was idle for 30 s. This side goes first, or a request could meet the closing.
+        // Earlier releases close a connection that was idle for 30 s. This side goes first, or a request could meet the closing.
         if (System.getProperty("jdk.httpclient.keepalive.timeout") == null) {
             System.setProperty("jdk.httpclient.keepalive.timeout", "20");
         }

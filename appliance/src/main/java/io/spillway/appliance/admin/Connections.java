@@ -2,6 +2,7 @@ package io.spillway.appliance.admin;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
@@ -32,11 +33,16 @@ import org.jspecify.annotations.Nullable;
  * Bounds the connections to the administration port. When all places are taken, a new connection gets the place of an idle
  * one: first of those whose last request showed no valid token, and there from the network that has most of them. So nobody
  * locks out a token holder by opening connections. A connection has half a minute to send a whole request, and as long
- * again after each answer; then it is closed.
+ * again after each answer; then it is closed. A token holder's may rest for longer.
  */
 @Singleton
 final class Connections implements BeanCreatedEventListener<NettyServerCustomizer.Registry> {
     static final int MOST = 256;
+    /**
+     * A request that meets the closing of its connection fails, so clients must close idle ones first: Java's does after 30 seconds
+     * and Go's after 90. Micronaut closes all after five minutes.
+     */
+    private static final Duration TRUSTED_IDLE = Duration.ofSeconds(270);
     /** More places for the machine itself, for when token holders from elsewhere keep all others busy. */
     private static final int MORE_FOR_THIS_MACHINE = 32;
     /** Who has an IPv6 address has 2^64 of them. */
@@ -188,14 +194,16 @@ final class Connections implements BeanCreatedEventListener<NettyServerCustomize
 
         private void await(ChannelHandlerContext ctx) {
             cancel();
+            Duration timeout;
             synchronized (Connections.this) {
+                timeout = connection.trusted && unanswered == 0 ? TRUSTED_IDLE : rules.timeout();
                 connection.busy = unanswered > 0;
                 connection.idleSince = System.nanoTime();
             }
             if (unanswered <= 0) {
                 deadline = ctx.executor().schedule(() -> {
                     var _ = ctx.close();
-                }, rules.timeout().toMillis(), TimeUnit.MILLISECONDS);
+                }, timeout.toMillis(), TimeUnit.MILLISECONDS);
             }
         }
 
