@@ -75,8 +75,8 @@ public final class Quotas {
             Usage missing = entry.isPresent() ? directory.recount(entry.get().ref()) : Usage.NONE;
             if (!missing.equals(Usage.NONE)) {
                 wrong.add(new BucketUsage(bucket.account(), bucket.bucket(), missing));
-            } else if (entry.isPresent() && !directory.usage(entry.get().ref()).equals(bucket.usage())) {
-                // The account's copy lags, or is a deposed leader's. An empty correction has it published again.
+            } else if (entry.isPresent()) {
+                // The account's copy, which includes open uploads, may be stale. An empty correction has it published again.
                 Outcome.Applied _ = directory.propose(new CorrectUsage(entry.get().ref(), Usage.NONE)).applied();
             }
         }

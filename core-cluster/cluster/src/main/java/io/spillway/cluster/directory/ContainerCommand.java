@@ -386,10 +386,18 @@ public sealed interface ContainerCommand extends Command {
     /** Corrects the figures of what the container holds, by as much as a recount found them wrong. */
     record CorrectUsage(ContainerRef container, Usage missing) implements ContainerCommand {}
 
-    /** The namespace has counted what the container held as of this change. */
-    record NoteCount(ContainerRef container, long position, Optional<OpenUploads> uploads) implements ContainerCommand {
+    /**
+     * The namespace has counted what the container held as of this change.
+     *
+     * @param read from format level 25 on; the note is ignored if the file has changed since
+     */
+    record NoteCount(ContainerRef container, long position, Optional<OpenUploads> uploads,
+            Optional<Read> read) implements ContainerCommand {
+        /** The last log entry that the file had applied when it was counted, and its figures. */
+        public record Read(long applied, Usage usage) {}
+
         public NoteCount(ContainerRef container, long position) {
-            this(container, position, Optional.empty());
+            this(container, position, Optional.empty(), Optional.empty());
         }
     }
 

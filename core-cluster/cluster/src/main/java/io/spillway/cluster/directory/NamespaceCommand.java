@@ -114,8 +114,17 @@ public sealed interface NamespaceCommand extends Command {
     /** Gives an account a limit of its own, or with an empty {@code most} the one of the configuration. */
     record LimitAccount(AccountName account, Limit limit, Optional<Long> most) implements NamespaceCommand {}
 
-    /** Keeps what containers hold. The last count holds. */
-    record CountUsage(List<Count> counts) implements NamespaceCommand {
+    /**
+     * Keeps what containers hold.
+     *
+     * @param seen from format level 25 on, the index that the counter's directory.db had applied before it read the containers. The
+     *        command is refused if one of them was counted after that. Without it, the last count holds
+     */
+    record CountUsage(List<Count> counts, Optional<Long> seen) implements NamespaceCommand {
+        public CountUsage(List<Count> counts) {
+            this(counts, Optional.empty());
+        }
+
         public CountUsage {
             counts = List.copyOf(counts);
         }

@@ -107,9 +107,11 @@ final class ContainerApplier {
                 tx.header().correct(missing);
                 yield new Outcome.Done();
             }
-            case ContainerCommand.NoteCount(_, long position, var uploads) -> {
+            case ContainerCommand.NoteCount(_, long position, var uploads, var read) -> {
+                var now = new ContainerCommand.NoteCount.Read(tx.header().applied.index(), tx.header().usage());
                 // Where changes were taken back since, they have to be counted again.
-                if (position <= tx.header().lastChange && uploads.map(tx.header().uploads()::equals).orElse(true)) {
+                if (position <= tx.header().lastChange && uploads.map(tx.header().uploads()::equals).orElse(true)
+                        && read.map(now::equals).orElse(true)) {
                     tx.header().counted = Math.max(tx.header().counted, position);
                 }
                 yield new Outcome.Done();

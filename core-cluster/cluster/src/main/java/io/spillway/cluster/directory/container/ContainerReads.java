@@ -147,8 +147,8 @@ public interface ContainerReads {
     /** Those who hold changes back, the slowest first. */
     List<Backlog> backlogs();
 
-    /** What the container holds, and the change that it includes. */
-    record Counted(AccountName account, Usage usage, long position, OpenUploads uploads) {}
+    /** What the container holds, and the change and the log entry that it includes. */
+    record Counted(AccountName account, Usage usage, long position, OpenUploads uploads, long applied) {}
 
     /** Counts row by row, which takes seconds in a bucket of millions. Answers by how much the kept figures are wrong. */
     Usage miscount();

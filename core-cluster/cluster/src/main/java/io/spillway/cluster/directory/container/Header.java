@@ -213,7 +213,7 @@ final class Header {
     }
 
     ContainerReads.Counted usageNow() {
-        return new ContainerReads.Counted(account, usage(), lastChange, uploads());
+        return new ContainerReads.Counted(account, usage(), lastChange, uploads(), applied.index());
     }
 
     /** Uploads and parts are no changes of objects, but the account's quota counts them. */

@@ -25,12 +25,18 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
+import io.spillway.cluster.link.RefusedCall;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies what buckets hold into directory.db, where quotas read it. */
+/**
+ * Copies what buckets hold into directory.db, where quotas read it. From format level 25 on, both steps are conditional, so late
+ * commands of a deposed leader do no harm: a count is refused if another has arrived since it was read, and a bucket stays uncounted
+ * if its file has changed since.
+ */
 final class DirectoryUsage {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryUsage.class);
 
@@ -40,7 +46,7 @@ final class DirectoryUsage {
     private final DirectoryRouter router;
     /** Buckets take turns, so that busy ones starve no others. */
     private Optional<ContainerRef> cursor = Optional.empty();
-    /** Buckets whose counts were proposed since leadership was last checked. */
+    /** Buckets whose unconditional counts were proposed since leadership was last checked. */
     private final Set<ContainerRef> published = new HashSet<>();
     private boolean uploadsCounted;
     private List<ContainerRef> uploading = List.of();
@@ -111,21 +117,47 @@ final class DirectoryUsage {
     /** Keeps quotas current during a backlog. The buckets stay uncounted until their turn, because a note reopens the file. */
     private void publishRecent() throws ObjectStoreException {
         for (var group : router.hosted().all().entrySet()) {
-            if (group.getValue().leads()) {
+            Optional<Long> seen = seen();
+            if (group.getValue().leads() && isCurrent(group.getValue())) {
                 List<NamespaceCommand.Count> counts = group.getValue().applier().usage().take(RECENT_AT_ONCE).entrySet()
                         .stream()
                         .filter(bucket -> router.root().home(bucket.getKey()).group() == group.getKey())
                         .map(bucket -> countOf(bucket.getKey(), bucket.getValue())).toList();
                 if (!counts.isEmpty()) {
-                    publish(counts);
+                    boolean _ = publish(counts, seen);
                 }
             }
         }
     }
 
-    private void publish(List<NamespaceCommand.Count> counts) throws ObjectStoreException {
-        counts.forEach(count -> published.add(count.container()));
-        Outcome.Applied _ = router.propose(new NamespaceCommand.CountUsage(counts)).applied();
+    private static boolean isCurrent(DirectoryGroup group) {
+        try {
+            group.confirmLeadership();
+            return true;
+        } catch (RefusedCall _) {
+            return false;
+        }
+    }
+
+    /** Must be read before the buckets are. Empty below format level 25. */
+    private Optional<Long> seen() {
+        return router.level().isAtLeast(FormatLevel.V25)
+                ? Optional.of(router.namespace().appliedIndex())
+                : Optional.empty();
+    }
+
+    /** Returns false if another count came first. */
+    private boolean publish(List<NamespaceCommand.Count> counts, Optional<Long> seen) throws ObjectStoreException {
+        if (seen.isEmpty()) {
+            counts.forEach(count -> published.add(count.container()));
+        }
+        Outcome outcome = router.propose(new NamespaceCommand.CountUsage(counts, seen));
+        if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
+            boolean _ = router.root().catchUp();
+            return false;
+        }
+        Outcome.Applied _ = outcome.applied();
+        return true;
     }
 
     /** In parallel, so that they share log entries. */
@@ -160,6 +192,10 @@ final class DirectoryUsage {
 
     /** Skips the buckets of groups that this node does not lead: its counts could overwrite their leader's. */
     private int count(List<ContainerRef> buckets, Set<Integer> led) throws ObjectStoreException {
+        if (buckets.isEmpty()) {
+            return 0;
+        }
+        Optional<Long> seen = seen();
         List<NamespaceCommand.Count> counts = new ArrayList<>();
         List<ContainerCommand.NoteCount> notes = new ArrayList<>();
         for (ContainerRef bucket : buckets) {
@@ -169,14 +205,14 @@ final class DirectoryUsage {
             try {
                 ContainerReads.Counted now = router.read(bucket, ContainerReads::counted);
                 counts.add(countOf(bucket, now));
-                notes.add(new ContainerCommand.NoteCount(bucket, now.position(), counts.getLast().uploads()));
+                notes.add(new ContainerCommand.NoteCount(bucket, now.position(), counts.getLast().uploads(),
+                        seen.map(_ -> new ContainerCommand.NoteCount.Read(now.applied(), now.usage()))));
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                 LOG.debug("Bucket {} is counted in a later pass", bucket, e);
             }
         }
-        if (!counts.isEmpty()) {
-            publish(counts);
-            // A bucket whose note fails is counted again.
+        if (!counts.isEmpty() && publish(counts, seen)) {
+            // A bucket whose count or note fails is counted again.
             proposeAll(notes);
         }
         return counts.size();

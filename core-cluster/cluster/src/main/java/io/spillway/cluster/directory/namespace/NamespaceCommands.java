@@ -58,7 +58,7 @@ final class NamespaceCommands {
             case NamespaceCommand.ChangeIdentities change -> IdentityRows.change(file, change);
             case NamespaceCommand.LimitAccount limit -> limit(file, limit);
             case NamespaceCommand.RemoveAccount(AccountName account) -> removeAccount(file, account.value());
-            case NamespaceCommand.CountUsage(var counts) -> count(file, counts);
+            case NamespaceCommand.CountUsage(var counts, var seen) -> count(file, counts, seen);
             case PutTarget put -> RegistryCommands.putTarget(file, put.target());
             case NamespaceCommand.RemoveTarget(String name) -> RegistryCommands.removeTarget(file, name);
             case NamespaceCommand.PutWebhook(var webhook) -> RegistryCommands.putWebhook(file, webhook);
@@ -239,12 +239,22 @@ final class NamespaceCommands {
         file.update("INSERT OR IGNORE INTO account VALUES (?)", account.value());
     }
 
-    private static Outcome count(Database file, List<Count> counts) {
+    private static Outcome count(Database file, List<Count> counts, Optional<Long> seen) {
+        boolean ordered = NamespaceSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
+        if (ordered && seen.isPresent()
+                && counts.stream().anyMatch(count -> file.one("SELECT 1 FROM usage WHERE ref=? AND counted_after>=?",
+                        row -> row.number(1), count.container().value(), seen.get()).isPresent())) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
         for (Count count : counts) {
             // One that drains is empty, and must not count for a later namesake of its account.
             if (NamespaceRows.byRef(file, count.container()).filter(entry -> entry.state() != State.DRAINING)
                     .isPresent()) {
                 NamespaceRows.count(file, count);
+                if (ordered) {
+                    file.update("UPDATE usage SET counted_after=(SELECT applied_index FROM namespace) WHERE ref=?",
+                            count.container().value());
+                }
             }
         }
         return new Outcome.Done();
