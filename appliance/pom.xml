@@ -75,6 +75,7 @@
     <dependency><groupId>io.micronaut.serde</groupId><artifactId>micronaut-serde-api</artifactId></dependency>
     <dependency><groupId>io.swagger.core.v3</groupId><artifactId>swagger-annotations</artifactId></dependency>
     <dependency><groupId>io.micronaut.serde</groupId><artifactId>micronaut-serde-jackson</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>identity</artifactId></dependency>

@@ -33,7 +33,7 @@
 ${content}
 </main>
 <footer>
-<p>Command line: <code>${command}${visit.namespace().isDefault() || visit.isTenant() ? "" : " --namespace " + visit.namespace()}</code></p>
+<p>Command line: <code>${command}${visit.namespace().isDefault() || visit.isTenant() || !command.startsWith("spillway ") ? "" : " --namespace " + visit.namespace()}</code></p>
 </footer>
 </div>
 </div>

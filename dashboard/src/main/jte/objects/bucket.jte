@@ -1,4 +1,5 @@
 @import io.spillway.admin.AdminClient
+@import io.spillway.cluster.api.name.NamespaceName
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.objects.Folder
@@ -7,7 +8,7 @@
 @param Listing listing
 !{var folder = listing.folder();}
 !{var plain = Folder.at(folder.bucket(), folder.prefix());}
-@template.layout(visit = visit, title = folder.bucket(), command = "aws s3 ls " + Shell.quote("s3://" + folder.bucket() + "/" + folder.prefix()), content = @`
+@template.layout(visit = visit, title = folder.bucket(), command = "aws s3 ls " + Shell.quote("s3://" + NamespaceName.local(folder.bucket()) + "/" + folder.prefix()), content = @`
 @template.objects.tabs(visit = visit, bucket = folder.bucket(), tab = "objects", actions = @`
 @if(visit.mayUseS3())
 <div class="deeds"><button data-dialog="new-folder">New folder</button><button data-pick="pick-folder">Upload folder</button><button class="main" data-pick="pick-files">Upload files</button></div>

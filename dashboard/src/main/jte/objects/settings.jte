@@ -1,5 +1,6 @@
 @import java.util.Map
 @import io.spillway.admin.AdminClient
+@import io.spillway.cluster.api.name.NamespaceName
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
@@ -10,7 +11,7 @@
 @param Map<String, Setting> settings
 @param Administration administration
 !{var home = "/objects/" + AdminClient.encode(bucket);}
-@template.layout(visit = visit, title = bucket + ": settings", command = "aws s3api get-bucket-versioning --bucket " + Shell.quote(bucket), content = @`
+@template.layout(visit = visit, title = bucket + ": settings", command = "aws s3api get-bucket-versioning --bucket " + Shell.quote(NamespaceName.local(bucket)), content = @`
 @template.objects.tabs(visit = visit, bucket = bucket, tab = "settings")
 @if(visit.mayUseS3())
 @template.objects.s3Settings(bucket = bucket, settings = settings)

@@ -1,6 +1,7 @@
 @import java.util.List
 @import io.spillway.admin.FolderAnswer.FolderEntry
 @import io.spillway.admin.PlacementAnswer
+@import io.spillway.cluster.api.name.NamespaceName
 @import io.spillway.cluster.api.name.Shell
 @import io.spillway.dashboard.Visit
 @import io.spillway.dashboard.Words
@@ -9,7 +10,7 @@
 @param ObjectLink link
 @param List<FolderEntry> versions
 !{var shown = versions.stream().filter(one -> link.version().isEmpty() || link.version().equals(one.version())).findFirst().orElse(null);}
-@template.layout(visit = visit, title = link.key(), command = "aws s3 ls " + Shell.quote("s3://" + link.bucket() + "/" + link.key()), content = @`
+@template.layout(visit = visit, title = link.key(), command = "aws s3 ls " + Shell.quote("s3://" + NamespaceName.local(link.bucket()) + "/" + link.key()), content = @`
 @template.objects.heading(visit = visit, link = shown == null ? link : link.matching(shown.etag()), exists = shown == null || shown.size() != null)
 @if(shown == null)
 <p class="notice">No details: the object does not exist, or this key may not list it.</p>

@@ -13,7 +13,7 @@ public record KeyAnswer(String account, String accessKeyId, String rights, Strin
         boolean works) {
     /** An access key that was just made; its secret is shown this once. */
     @Serdeable
-    public record NewKeyAnswer(String account, String accessKeyId, String secretAccessKey) {
+    public record NewKeyAnswer(String account, String accessKeyId, String secretAccessKey, @Nullable String rights) {
         @Override
         public String toString() {
             return "key " + accessKeyId + " of account " + account;

@@ -126,7 +126,7 @@ public class KeyController {
     }
 
     private static NewKeyAnswer made(AccessKey key) {
-        return new NewKeyAnswer(key.account().toString(), key.id(), key.secret().reveal());
+        return new NewKeyAnswer(key.account().toString(), key.id(), key.secret().reveal(), key.rights().toString());
     }
 
     private KeyAnswer answer(KeyEntry entry) {

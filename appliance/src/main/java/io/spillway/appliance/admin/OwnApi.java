@@ -39,7 +39,7 @@ public final class OwnApi implements AdministrationApi, AdminRequestHandler, Aut
     /** The node that was asked waits no longer. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Set<String> ANSWERED = Set.of("content-type", "location", "www-authenticate",
-            "content-disposition", "cache-control");
+            "content-disposition", "cache-control", "warning");
 
     private final Provider<EmbeddedServer> server;
     private final AdminConfiguration configuration;

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
@@ -24,6 +23,8 @@ import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.ObjectCalls;
 import io.spillway.appliance.text.Paragraph;
 import io.spillway.appliance.text.TextTable;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.policy.DurationText;
@@ -106,7 +107,11 @@ final class ExplainCommand implements Callable<Integer> {
                             + command(List.of(List.of("aws", "--endpoint-url",
                                     client.call(ClusterCalls.status()).s3(),
                                     "s3api", "delete-object"),
-                                    List.of("--bucket", object.bucket(), "--key", object.key()),
+                                    object.key().startsWith("-")
+                                            ? List.of("--bucket", NamespaceName.local(object.bucket()),
+                                                    "--key=" + object.key())
+                                            : List.of("--bucket", NamespaceName.local(object.bucket()), "--key",
+                                                    object.key()),
                                     List.of("--version-id", deleted.marker()))));
         }
         for (ExpiredAnswer.Expired gone : history.expired().reversed()) {
@@ -114,10 +119,8 @@ final class ExplainCommand implements Callable<Integer> {
                     history.expired().size() == 1 ? "" : "version " + gone.version() + " ", gone.at(), gone.rule(),
                     gone.policy())));
             text.append(line("can come back", "until " + gone.until() + ", with:"));
-            text.append(history.expired().size() == 1
-                    ? command(List.of(List.of("spillway", "expired", "restore", object.bucket(), object.key())))
-                    : command(List.of(List.of("spillway", "expired", "restore", object.bucket(), object.key()),
-                            List.of("--version-id", gone.version()))));
+            text.append(restoreCommand(client.namespace(),
+                    history.expired().size() == 1 ? List.of() : List.of("--version-id", gone.version())));
             text.append(line("also at", history.keeper() == null || gone != history.expired().getLast()
                     ? null
                     : "site " + history.keeper() + ", which keeps its copy"));
@@ -125,11 +128,18 @@ final class ExplainCommand implements Callable<Integer> {
         return text.toString();
     }
 
+    private String restoreCommand(NamespaceName namespace, List<String> version) {
+        List<String> where = namespace.isDefault() ? List.of() : List.of("--namespace", namespace.value());
+        return command(object.key().startsWith("-")
+                ? List.of(List.of("spillway", "expired", "restore", object.bucket()), version, where,
+                        List.of("--", object.key()))
+                : List.of(List.of("spillway", "expired", "restore", object.bucket(), object.key()), version, where));
+    }
+
     /** As a shell takes it. Its parts stand in lines of their own if they do not fit one. */
     private static String command(List<List<String>> parts) {
-        List<String> lines = parts.stream().map(words -> words.stream()
-                .map(word -> word.matches("[A-Za-z0-9_./:=@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
-                .collect(Collectors.joining(" "))).toList();
+        List<String> lines = parts.stream().filter(words -> !words.isEmpty())
+                .map(words -> Shell.command(words.toArray())).toList();
         String command = "  " + String.join(" ", lines);
         return (Paragraph.fits(command) ? command : "  " + String.join(" \\\n    ", lines)) + "\n";
     }

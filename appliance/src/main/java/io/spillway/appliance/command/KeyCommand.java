@@ -39,10 +39,8 @@ final class KeyCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> request = new HashMap<>(
                 Map.of("account", account, "readOnly", readOnly, "bypassGovernance", bypassGovernance, "bucket", bucket,
-                        "prefix", prefix));
-        if (!expires.isEmpty()) {
-            request.put("expires", expires);
-        }
+                        "prefix", prefix, "expires", expires));
+        request.values().removeIf(""::equals);
         try (AdminClient client = appliance.connect()) {
             answer.print(out, client, AccessCalls.createKey(request), KeyCommand::text);
         }

@@ -106,7 +106,9 @@ public final class SpillwayCommand {
         Arrays.stream(more).forEach(line::addSubcommand);
         parts.forEach(part -> line.addSubcommand(part.command.apply(out)));
         // Escape sequences are taken out of all that is printed, so the help has none.
-        return line.setCaseInsensitiveEnumValuesAllowed(true).setOut(out).setErr(err)
+        // A key may begin with @, so no argument names a file of further arguments.
+        return line.setExpandAtFiles(false).setExecutionStrategy(new EmptyArguments())
+                .setCaseInsensitiveEnumValuesAllowed(true).setOut(out).setErr(err)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                 .setParameterExceptionHandler(SpillwayCommand::sayWhatIsWrong)
                 .setExecutionExceptionHandler(new Failures());

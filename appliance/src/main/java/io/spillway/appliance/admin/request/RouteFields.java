@@ -1,0 +1,127 @@
+package io.spillway.appliance.admin.request;
+
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+import io.micronaut.core.type.Argument;
+import io.micronaut.http.HttpParameters;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.web.router.UriRouteInfo;
+import io.spillway.policy.language.Suggestion;
+import org.jspecify.annotations.Nullable;
+
+/** The query parameters and body fields of a route, as its controller's method declares them. */
+final class RouteFields {
+    private final RouteRules rules;
+    private final Map<String, Argument<?>> query = new TreeMap<>(Map.of("namespace", Argument.STRING));
+    private final Map<String, Argument<?>> body = new TreeMap<>();
+    /** The type of a body that is no record. Its controller checks the names. */
+    private @Nullable Argument<?> freeBody;
+
+    RouteFields(UriRouteInfo<?, ?> route) {
+        rules = RouteRules.of(route.getHttpMethodName(), route.getUriMatchTemplate().toString());
+        for (Argument<?> argument : route.getTargetMethod().getArguments()) {
+            if (argument.isAnnotationPresent(QueryValue.class)) {
+                query.put(argument.getAnnotationMetadata().stringValue(QueryValue.class).orElse(argument.getName()),
+                        argument);
+            } else if (argument.isAnnotationPresent(Body.class) && argument.getType().isRecord()) {
+                for (RecordComponent field : argument.getType().getRecordComponents()) {
+                    body.put(field.getName(), Argument.of(field.getGenericType()));
+                }
+            } else if (argument.isAnnotationPresent(Body.class)) {
+                freeBody = argument;
+            }
+        }
+    }
+
+    /** Returns the names that the route ignores. */
+    List<String> check(HttpParameters parameters, byte[] json) throws Mistake {
+        List<String> ignored = new ArrayList<>();
+        for (String name : parameters.names()) {
+            Argument<?> type = query.get(name);
+            if (type == null) {
+                ignored.add(unknown(name, query.keySet(), body.keySet(), "body"));
+            } else {
+                checkParameter(name, parameters.getAll(name), type);
+            }
+        }
+        if (freeBody != null) {
+            FieldTypes.check("body", JsonBody.fields(json), freeBody);
+        } else if (!rules.reads()) {
+            checkBody(JsonBody.fields(json), ignored);
+        }
+        return ignored;
+    }
+
+    private void checkParameter(String name, List<String> values, Argument<?> type) throws Mistake {
+        requireNotEmpty(name, values, Set.of());
+        if (Collection.class.isAssignableFrom(type.getType())) {
+            return;
+        }
+        if (Set.copyOf(values).size() > 1) {
+            throw Mistake.repeated(name);
+        }
+        for (String value : values) {
+            // Micronaut reads a query as a form: empty is absent, and a checkbox is on or off.
+            if (!value.isEmpty() && !(type.getWrapperType() == Boolean.class && value.matches("(?i)on|off|y|n"))) {
+                FieldTypes.check(name, value, type);
+            }
+        }
+    }
+
+    private void checkBody(Map<?, ?> fields, List<String> ignored) throws Mistake {
+        for (Map.Entry<?, ?> field : fields.entrySet()) {
+            String name = String.valueOf(field.getKey());
+            Argument<?> type = body.get(name);
+            if (type == null) {
+                ignored.add(unknown(name, body.keySet(), query.keySet(), "query"));
+            } else if (field.getValue() != null) {
+                requireNotEmpty(name, field.getValue(), fields.keySet());
+                FieldTypes.check(name, field.getValue(), type);
+            } else if (rules.selectsAllByDefault() && fields.values().stream().allMatch(Objects::isNull)) {
+                // Beside a value, null is how generated clients leave a field out.
+                throw new Mistake(name, "is null, which would select everything; give it a value, or leave it out");
+            }
+        }
+    }
+
+    private void requireNotEmpty(String name, Object value, Set<?> given) throws Mistake {
+        if ((value.equals("") || value instanceof List<?> list && list.contains(""))
+                && !rules.mayBeEmpty(name, given)) {
+            throw new Mistake(name, "is empty; give it a value, or leave it out");
+        }
+    }
+
+    private String unknown(String name, Set<String> known, Set<String> elsewhere, String place) throws Mistake {
+        String problem = "unknown field \"" + Mistake.printable(name) + "\"; ";
+        Optional<String> meant = elsewhere.contains(name) ? Optional.empty() : nearMiss(name, known);
+        if (meant.isPresent()) {
+            throw new Mistake(problem + "did you mean \"" + meant.get() + "\"?");
+        }
+        Optional<String> misplaced = nearMiss(name, elsewhere);
+        if (misplaced.isPresent()) {
+            throw new Mistake(misplaced.get(), "belongs in the " + place);
+        }
+        if (rules.isStrict()) {
+            throw new Mistake(
+                    problem + (known.isEmpty() ? "this route takes none" : "known here: " + String.join(", ", known)));
+        }
+        return Mistake.printable(name);
+    }
+
+    /** Two edits make another word of a short one, so most letters must be there too: "nmae" is near "name", and "note" is not. */
+    private static Optional<String> nearMiss(String name, Set<String> known) {
+        String plain = Mistake.printable(name).toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
+        return Suggestion.nearest(plain, known).filter(near -> near.toLowerCase(Locale.ROOT).chars()
+                .filter(letter -> plain.indexOf(letter) < 0).count() <= near.length() / 3);
+    }
+}

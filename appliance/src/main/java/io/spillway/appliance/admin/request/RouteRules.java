@@ -1,0 +1,66 @@
+package io.spillway.appliance.admin.request;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * How strictly a route reads its fields. A route that changes something counts as one that deletes or grants unless it is listed here,
+ * so a new route is strict.
+ *
+ * @param path below {@code /v1/}, with {@code *} for each variable
+ */
+record RouteRules(String method, String path) {
+    /** POST routes that neither delete nor grant. Plans are among them: another request carries them out. */
+    private static final Set<String> HARMLESS = Set.of("alert-channels", "alert-channels/*/tests", "backups",
+            "cluster/moves",
+            "cluster/rebalance", "evacuations", "exports", "function-parts", "functions/*/batches",
+            "functions/*/batches/*/cancel",
+            "functions/*/tests", "imports", "jobs/*", "namespaces", "policies/*/pause", "policies/*/runs/*/settle",
+            "policies/check",
+            "policies/from-lifecycle", "policies/lifecycles/pause", "policies/runs/*/settle", "policy-plans",
+            "recall-jobs",
+            "recall-jobs/*/cancel", "recall-jobs/*/pause", "recall-jobs/*/resume", "recalls", "recovery/checks",
+            "simulations",
+            "site/buckets/check", "site/drills", "site/proofs", "sso/*/tests", "target-audits", "target-probes",
+            "targets/paces",
+            "targets/probes", "transfers/*/cancel", "transfers/*/pause", "transfers/*/rate", "usage/recounts",
+            "webhooks/*/tests");
+
+    /** Fields of strict routes in which the empty text has a meaning of its own. */
+    private static final Map<String, Set<String>> MAY_BE_EMPTY = Map.of(
+            "functions", Set.of("module", "on", "filter", "role", "hosts", "memory", "timeout", "maxOutput"),
+            "placement/download", Set.of("host"),
+            "policy-plans/*/apply", Set.of("text"),
+            "s3/deletions", Set.of("cursor"),
+            "s3/endpoint/urls", Set.of("query", "host"),
+            "s3/requests", Set.of("account", "key", "query", "body"),
+            "webhooks", Set.of("token"));
+
+    /** Up to format 24, {@code key create} sends all of these, with the empty text for an absent bucket or prefix. */
+    private static final Set<String> RELEASED_KEY_CREATE = Set.of("account", "readOnly", "bypassGovernance", "bucket",
+            "prefix");
+
+    static RouteRules of(String method, String template) {
+        return new RouteRules(method, template.substring("/v1/".length()).replaceAll("\\{[^}]*}", "*"));
+    }
+
+    boolean reads() {
+        return method.equals("GET") || method.equals("HEAD");
+    }
+
+    /** Whether unknown and empty fields are refused. */
+    boolean isStrict() {
+        return !reads() && !(method.equals("POST") && HARMLESS.contains(path));
+    }
+
+    /** Whether a body without fields means every object or bucket. */
+    boolean selectsAllByDefault() {
+        return path.matches(".*/(drop|restore|take|lifecycles/resume)");
+    }
+
+    /** Whether this field may be the empty text, in a request that has the given ones. */
+    boolean mayBeEmpty(String field, Set<?> given) {
+        return !isStrict() || MAY_BE_EMPTY.getOrDefault(path, Set.of()).contains(field) || path.equals("keys")
+                && given.containsAll(RELEASED_KEY_CREATE) && (field.equals("bucket") || field.equals("prefix"));
+    }
+}

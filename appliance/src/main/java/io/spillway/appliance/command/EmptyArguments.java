@@ -1,0 +1,50 @@
+package io.spillway.appliance.command;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+
+import picocli.CommandLine;
+import picocli.CommandLine.IExecutionStrategy;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Refuses an empty argument before a command runs: an unset shell variable must not turn "this prefix" into "everything". Commands that
+ * are not listed here count as ones that delete or grant.
+ */
+final class EmptyArguments implements IExecutionStrategy {
+    /** Commands, groups and verbs that neither delete nor grant. */
+    private static final Set<String> HARMLESS = Set.of("access", "alert", "audit", "backup", "check", "convert", "diff",
+            "doctor",
+            "explain", "export", "failures", "history", "import", "init", "insights", "jobs", "list", "logs", "lost",
+            "mount",
+            "outlook", "pace", "plan", "prices", "probe", "recall", "recalls", "search", "serve", "show", "simulate",
+            "stats",
+            "status", "test", "transfers", "usage", "versions");
+    /** Here an empty value clears a setting or names the root of a target's bucket, or the command checks it itself. */
+    private static final Set<String> MEANINGFUL = Set.of("function deploy", "namespace create", "restore",
+            "site replicate", "target add");
+
+    @Override
+    public int execute(ParseResult parsed) {
+        List<CommandLine> commands = parsed.asCommandLineList();
+        List<String> words = commands.stream().skip(1).map(CommandLine::getCommandName).toList();
+        if (Collections.disjoint(words, HARMLESS) && !MEANINGFUL.contains(String.join(" ", words))) {
+            commands.forEach(EmptyArguments::refuse);
+        }
+        return new CommandLine.RunLast().execute(parsed);
+    }
+
+    private static void refuse(CommandLine command) {
+        for (ArgSpec argument : command.getParseResult().matchedArgs()) {
+            if (argument.arity().max() > 0 && argument.originalStringValues().contains("")) {
+                throw new ParameterException(command,
+                        (argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel())
+                                + " is empty; give it a value, or leave it out");
+            }
+        }
+    }
+}

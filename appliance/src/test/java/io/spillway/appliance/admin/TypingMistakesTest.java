@@ -1,0 +1,149 @@
+package io.spillway.appliance.admin;
+
+import java.lang.reflect.RecordComponent;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+import io.micronaut.core.type.Argument;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.web.router.UriRouteInfo;
+import io.spillway.appliance.configuration.AdminConfiguration;
+import io.spillway.appliance.configuration.HostPort;
+import io.spillway.appliance.credentials.AccessKeyGenerator;
+import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.account.Secret;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A typing mistake in a request never widens what it does. */
+class TypingMistakesTest {
+    private static final String TOKEN = "the-token-of-this-test";
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    private static TierOnDisk tier;
+    private static AdminServer server;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        tier = TierOnDisk.open(folder);
+        tier.createBucket("films");
+        var random = new SecureRandom();
+        server = AdminFixture.start(
+                new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
+                AdminKeys.open(folder, new Secret(TOKEN), random, Clock.systemUTC()), OneObjectView.FACTS,
+                new AdminFixture.Ports(new OneObjectView(), tier.keys(), new AccessKeyGenerator(random), tier.quotas(),
+                        Clock.systemUTC(), tier.routes(), tier.metrics(new OneObjectView())));
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+        tier.close();
+        HTTP.close();
+    }
+
+    @Test
+    void everyRouteRefusesANearMissAndAWrongTypeOfEachField() throws Exception {
+        List<UriRouteInfo<?, ?>> routes = server.router().uriRoutes()
+                .filter(route -> route.getUriMatchTemplate().toString().startsWith("/v1/"))
+                .filter(route -> !route.getHttpMethodName().equals("HEAD")).toList();
+        assertThat(routes).hasSizeGreaterThan(100);
+        for (UriRouteInfo<?, ?> route : routes) {
+            String request = route.getHttpMethodName() + " " + route.getUriMatchTemplate().toString()
+                    .replaceAll("\\{id:[^}]*}", "none.1").replaceAll("\\{[^}]*}", "1");
+            refuses(request + "?namespaec=lab", "", "did you mean 'namespace'");
+            if (request.matches("DELETE .*|POST .*(drop|keys|shreds|deletions|discard|attachments|invitations)")) {
+                refuses(request + "?zzzzz=1", "", "'zzzzz'");
+                refuses(request, "{'zzzzz':1}", "'zzzzz'");
+            }
+            for (Argument<?> argument : route.getTargetMethod().getArguments()) {
+                if (argument.isAnnotationPresent(QueryValue.class)) {
+                    refuses(request + "?" + argument.getName().toUpperCase(Locale.ROOT) + "=1", "", "did you mean");
+                } else if (argument.isAnnotationPresent(Body.class) && argument.getType().isRecord()) {
+                    for (RecordComponent field : argument.getType().getRecordComponents()) {
+                        String name = field.getName();
+                        refuses(request, "{'" + name.toUpperCase(Locale.ROOT) + "':1}", "did you mean '" + name + "'");
+                        refuses(request, "{'" + name + "':[[]]}", "'" + name + "' must be");
+                    }
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            POST /v1/expired/films/drop         | {'Key':'a'}                                 | did you mean 'key'
+            POST /v1/expired/films/drop         | {'object':'a'}                              | unknown field 'object'
+            POST /v1/expired/films/drop         | {'prefix':''}                               | 'prefix' is empty
+            POST /v1/expired/films/drop         | {'key':null}                                | 'key' is null
+            POST /v1/expired/films/drop         | {} {'key':'a'}                              | text follows
+            POST /v1/expired/films/drop         | ['a']                                       | must be a JSON object
+            POST /v1/expired/films/drop?key=a   | {}                                          | belongs in the body
+            POST /v1/keys                       | {'account':'a','read_only':true}            | did you mean 'readOnly'
+            POST /v1/keys                       | {'account':'a','expiry':'1d'}               | did you mean 'expires'
+            POST /v1/keys                       | {'account':'a','bucket':''}                 | 'bucket' is empty
+            POST /v1/keys                       | {'account':'a','readOnly':''}               | 'readOnly' is empty
+            POST /v1/keys                       | {'account':'a','readOnly':'ture'}           | must be true or false
+            POST /v1/keys                       | {'account':'a','namespace':'lab'}           | belongs in the query
+            POST /v1/keys                       | {'account':'a','bucket':'abc','bucket':null}| 'bucket' is given twice
+            POST /v1/keys                       | {'account':'a',}                            | not valid JSON
+            POST /v1/jobs/repair                | {'bytesPerSecond':0.7}                      | must be a whole number
+            POST /v1/cluster/moves              | {'bucket':'films','group':4294967297}       | must be a whole number
+            POST /v1/cluster/moves              | {'bucket':'films','group':1e999999999}      | must be a whole number
+            POST /v1/buckets/films/quota        | {'bytes':null}                              | 'bytes' must be
+            DELETE /v1/targets/cold?lost=ture   | ``                                          | must be true or false
+            DELETE /v1/functions/f?account=     | ``                                          | 'account' is empty
+            GET /v1/expired/films?prefix=a&prefix= | ``                                       | 'prefix' is given twice
+            """)
+    void refuses(String request, String body, String message) throws Exception {
+        HttpResponse<String> response = send(request, body);
+
+        assertThat(response.body().replace("\\\"", "'")).as(request + " " + body).contains(message)
+                .doesNotContain("java.");
+        assertThat(response.statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void aHarmlessRequestIgnoresUnknownFieldsWithAWarning() throws Exception {
+        HttpResponse<String> response = send("POST /v1/policies/check?trace=1", "{'text':'a','note\\r\\n':{'by':[1]}}");
+
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("Warning"))
+                .contains("299 - \"ignored unknown fields: trace, note??\"");
+        assertThat(send("GET /v1/keys", "").headers().firstValue("Warning")).isEmpty();
+    }
+
+    @Test
+    void whatReleasedProgramsSendStillWorks() throws Exception {
+        for (String body : List.of("{'account':'a','readOnly':true,'bypassGovernance':false,'bucket':'','prefix':''}",
+                "{'account':'a','readOnly':'True','bucket':null}")) {
+            assertThat(send("POST /v1/keys", body).body()).contains("secretAccessKey", "\"rights\":\"read");
+        }
+        assertThat(send("POST /v1/expired/films/drop", "{}").statusCode()).isEqualTo(200);
+        assertThat(send("POST /v1/buckets/films/quota", "{'objects':5}").statusCode()).isEqualTo(200);
+    }
+
+    private static HttpResponse<String> send(String request, String body) throws Exception {
+        String[] words = request.split(" ", 2);
+        return HTTP.send(HttpRequest.newBuilder(server.address().resolve(words[1]))
+                .header("Content-Type", "application/json").header("Authorization", "Bearer " + TOKEN)
+                .method(words[0], BodyPublishers.ofString(body.replace('\'', '"'))).build(), BodyHandlers.ofString());
+    }
+}
