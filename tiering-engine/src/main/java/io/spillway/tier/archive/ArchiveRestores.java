@@ -154,7 +154,8 @@ public final class ArchiveRestores {
             // Whoever reads it is told what is wrong.
             return false;
         } catch (CloudException e) {
-            throw new ObjectStoreException.Unavailable("target " + copy.target() + ": " + e.getMessage(), REFUSED, e);
+            throw new ObjectStoreException.Unavailable("target " + copy.target() + ": " + e.getMessage(), REFUSED, e)
+                    .inTarget(copy.target());
         }
     }
 
@@ -405,10 +406,11 @@ public final class ArchiveRestores {
             return answer;
         } catch (CloudException.NotFound | CloudException.PreconditionFailed e) {
             forget(subject);
-            throw new ObjectStoreException.Damaged("target " + name + ": " + e.getMessage(), e);
+            throw new ObjectStoreException.Damaged("target " + name + ": " + e.getMessage(), e).inTarget(name);
         } catch (CloudException e) {
             alarms.raise(alarm, "fail, and are tried again: " + e.getMessage());
-            throw new ObjectStoreException.Unavailable("target " + name + ": " + e.getMessage(), REFUSED, e);
+            throw new ObjectStoreException.Unavailable("target " + name + ": " + e.getMessage(), REFUSED, e)
+                    .inTarget(name);
         }
     }
 

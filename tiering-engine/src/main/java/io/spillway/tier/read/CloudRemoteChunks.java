@@ -176,11 +176,12 @@ public final class CloudRemoteChunks implements RemoteChunks {
                 : RemoteChunks.super.restore(copy, days, speed);
     }
 
-    private static CloudRef ref(ReadableTarget target, RemoteCopy copy) throws ObjectStoreException.Damaged {
+    private static CloudRef ref(ReadableTarget target, RemoteCopy copy) throws ObjectStoreException {
         String prefix = target.identity().prefix();
         if (!copy.key().startsWith(prefix)) {
             throw new ObjectStoreException.Damaged(
-                    "the pointer to " + copy.key() + " does not lie under the prefix of target " + copy.target());
+                    "the pointer to " + copy.key() + " does not lie under the prefix of target " + copy.target())
+                    .inTarget(copy.target());
         }
         return new CloudRef(new CloudKey(copy.key().substring(prefix.length())),
                 Generation.Exact.of(copy.version(), copy.etag().orElse("")));
@@ -192,15 +193,16 @@ public final class CloudRemoteChunks implements RemoteChunks {
         return switch (e) {
             case CloudException.NotFound _,CloudException.PreconditionFailed _,CloudException.Corrupt _ ->
                 new ObjectStoreException.Damaged(
-                        where + "object " + copy.key() + " is missing or was replaced", e);
+                        where + "object " + copy.key() + " is missing or was replaced", e).inTarget(copy.target());
             case CloudException.Archived archived -> new ObjectStoreException.Archived(
                     "the bytes are in an archive class of target " + copy.target()
                             + " and have to be restored before they are read",
                     archived);
             case CloudException.Unavailable away ->
-                new ObjectStoreException.Unavailable(where + away.getMessage(), away.retryAfter(), away);
+                new ObjectStoreException.Unavailable(where + away.getMessage(), away.retryAfter(), away)
+                        .inTarget(copy.target());
             case CloudException.AccessDenied _,CloudException.Refused _,CloudException.OutcomeUnknown _ ->
-                new ObjectStoreException.Unavailable(where + e.getMessage(), OPERATOR, e);
+                new ObjectStoreException.Unavailable(where + e.getMessage(), OPERATOR, e).inTarget(copy.target());
         };
     }
 
@@ -253,7 +255,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
                     int read = open.read(target);
                     if (read < 0) {
                         throw new ObjectStoreException.Damaged("target " + copy.target() + ": object " + copy.key()
-                                + " ended " + (end - position) + " bytes early");
+                                + " ended " + (end - position) + " bytes early").inTarget(copy.target());
                     }
                     position += read;
                     return read;

@@ -124,7 +124,8 @@ final class CompressedBytes implements RemoteBytes {
             throws ObjectStoreException {
         if (!stored.again(bytes)) {
             throw new ObjectStoreException.Damaged(
-                    "target " + copy.target() + ": object " + copy.key() + " is damaged: " + e.getMessage(), e);
+                    "target " + copy.target() + ": object " + copy.key() + " is damaged: " + e.getMessage(), e)
+                    .inTarget(copy.target());
         }
     }
 

@@ -2,13 +2,21 @@ package io.spillway.gateway.s3.error;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.date.HttpDates;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The one place where the store's exceptions become errors of S3. */
 public final class StoreErrors {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreErrors.class);
+    /** A cause that clients do not get goes to the log, once a minute. */
+    private static final AtomicLong LOGGED = new AtomicLong(Long.MIN_VALUE);
+
     private StoreErrors() {}
 
     public static S3Exception translate(ObjectStoreException e) {
@@ -110,6 +118,11 @@ public final class StoreErrors {
     }
 
     private static String text(ObjectStoreException e) {
-        return String.valueOf(e.getMessage());
+        String text = e.clientMessage();
+        long minute = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
+        if (!text.equals(e.getMessage()) && LOGGED.getAndSet(minute) != minute) {
+            LOG.warn("A client's request failed: {}", e.getMessage());
+        }
+        return text;
     }
 }

@@ -18,12 +18,30 @@ import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
  * front end maps each to its own protocol. Anything unchecked is a bug.
  */
 public abstract sealed class ObjectStoreException extends Exception {
+    private Optional<String> target = Optional.empty();
+
     protected ObjectStoreException(String message) {
         super(message);
     }
 
     protected ObjectStoreException(String message, Throwable cause) {
         super(message, cause);
+    }
+
+    /** Marks a failure whose message may give a target's address, bucket, path or object names. */
+    public ObjectStoreException inTarget(String name) {
+        target = Optional.of(name);
+        return this;
+    }
+
+    /** The message for S3 and Swift clients, who include anybody with a link. */
+    public String clientMessage() {
+        if (this instanceof Shredded) {
+            return "the key of this object's data was destroyed";
+        }
+        return target.map(name -> "target " + name + (this instanceof Damaged
+                ? ": the object's data is missing or damaged; tell the operator"
+                : " cannot be read now; try again later")).orElse(String.valueOf(getMessage()));
     }
 
     public static final class NoSuchContainer extends ObjectStoreException {
