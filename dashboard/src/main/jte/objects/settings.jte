@@ -54,6 +54,11 @@
 @template.objects.service(label = "Access logging", setting = settings.get("logging"), summary = settings.get("logging").text("TargetBucket"))
 @template.objects.service(label = "Inventory", setting = settings.get("inventory"), summary = String.join(", ", settings.get("inventory").answer().texts("Id")))
 </dl>
+@if(administration != null)
+@for(var alarm : administration.failedReports())
+<p class="notice bad"><strong>Not delivered: ${alarm.subject()}.</strong> ${alarm.message()}</p>
+@endfor
+@endif
 `)
 @template.objects.card(id = "remove", title = "Delete bucket", help = "It must hold no objects and no versions.", content = @`
 <button class="danger" hx-post="${home}/remove" hx-confirm="Delete bucket ${bucket} and its settings?">Delete this bucket</button>

@@ -18,26 +18,37 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.gateway.s3.report.AccessLogs;
 import io.spillway.gateway.s3.report.BucketCatalog;
+import io.spillway.gateway.s3.report.DeliveryAlarms;
 import io.spillway.gateway.s3.report.InventoryScheduler;
 import io.spillway.gateway.s3.report.ReportDelivery;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.tier.alarm.AlarmBook;
 import jakarta.inject.Singleton;
 
 /** Schedules the delivery of server access logs and inventory reports. */
 @Factory
 final class BucketReportFactory {
     private static final Duration DRAIN = Duration.ofSeconds(5);
+    private static final String RESULTS = "/reports/results";
 
     @Singleton
     AccessLogs accessLogs(Configuration configuration, ClusterNode cluster, Metrics metrics, Clock clock,
-            ShutdownStack shutdown) {
+            AlarmBook book, ClusterMembership membership, ShutdownStack shutdown) {
         DirectoryEngine directory = cluster.directory();
         BucketCatalog buckets = new LocalCatalog(directory);
+        var alarms = new DeliveryAlarms(buckets, book::raise, book::clear);
+        membership.routes().registerText(RESULTS, results -> {
+            alarms.receive(results);
+            return "";
+        });
         AccessLogs logs = new AccessLogs(new ReportDelivery(cluster.store(), clock), buckets,
-                configuration.s3().region(), clock, metrics::accessLogRecordDropped);
+                configuration.s3().region(), clock, metrics::accessLogRecordDropped, alarms);
         InventoryScheduler inventories = new InventoryScheduler(cluster.store(), buckets, directory.texts(), clock,
-                metrics::inventoryFailed);
+                metrics::inventoryFailed, alarms);
         List<PeriodicTask> tasks = List.of(
                 PeriodicTask.of("access-logs", Duration.ofSeconds(1), logs::deliverDue).start(),
+                PeriodicTask.of("report-alarms", Duration.ofSeconds(5),
+                        () -> alarms.publish(results -> membership.routes().collect(RESULTS, results))).start(),
                 PeriodicTask.diskBound("inventory", Duration.ofMinutes(10), () -> {
                     if (directory.leads()) {
                         inventories.writeDue();

@@ -3,6 +3,7 @@ package io.spillway.dashboard.objects;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.objects.JtesettingsGenerated;
@@ -25,7 +26,9 @@ import io.spillway.admin.BucketAnswer;
 import io.spillway.admin.FolderAnswer;
 import io.spillway.admin.S3Answer;
 import io.spillway.admin.SiteAnswer;
+import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.call.AccountCalls;
+import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.S3Calls;
 import io.spillway.admin.call.SiteCalls;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -66,7 +69,8 @@ public class BucketSettingsPages {
     }
 
     /** The settings that S3 does not cover, which tenants do not see. */
-    public record Administration(FolderAnswer bucket, BucketAnswer quota, SiteAnswer site) {}
+    public record Administration(FolderAnswer bucket, BucketAnswer quota, SiteAnswer site,
+            List<StatusAnswer.Warning> failedReports) {}
 
     @Get("/settings")
     @ForTenants
@@ -76,7 +80,8 @@ public class BucketSettingsPages {
         Administration administration = visit.isTenant()
                 ? null
                 : new Administration(visit.call(Folder.at(bucket, "").listing(1)),
-                        visit.call(AccountCalls.bucketQuota(bucket)), visit.call(SiteCalls.status()));
+                        visit.call(AccountCalls.bucketQuota(bucket)), visit.call(SiteCalls.status()),
+                        failedReports(visit, bucket));
         Map<String, Setting> settings = new HashMap<>();
         if (visit.mayUseS3()) {
             for (String kind : Stream.concat(EDITABLE.stream(), READ_ONLY.stream()).toList()) {
@@ -84,6 +89,13 @@ public class BucketSettingsPages {
             }
         }
         return Visit.show(out -> JtesettingsGenerated.render(out, null, visit, bucket, settings, administration));
+    }
+
+    private static List<StatusAnswer.Warning> failedReports(Visit visit, String bucket)
+            throws UnreachableException, RefusedException {
+        String subject = "(access logs|inventory .+) of bucket " + Pattern.quote(visit.namespace().qualify(bucket));
+        return visit.call(ClusterCalls.status()).alarms().stream().filter(alarm -> alarm.subject().matches(subject))
+                .toList();
     }
 
     private static Setting setting(Visit visit, String bucket, String kind)

@@ -6,7 +6,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +20,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.gateway.s3.report.AccessLogs;
 import io.spillway.gateway.s3.report.BucketCatalog;
+import io.spillway.gateway.s3.report.DeliveryAlarms;
 import io.spillway.gateway.s3.report.InventoryScheduler;
 import io.spillway.gateway.s3.report.ReportDelivery;
 import org.junit.jupiter.api.AfterEach;
@@ -57,12 +60,20 @@ class BucketReportsTest {
         }
     };
 
+    private final Map<String, String> standing = new HashMap<>();
+    private final DeliveryAlarms alarms = new DeliveryAlarms(catalog, standing::put, standing::remove);
+
+    private Map<String, String> alarms() {
+        alarms.publish(alarms::receive);
+        return standing;
+    }
+
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
         node = TieredNode.in(folder);
         Clock clock = Clock.systemUTC();
         logs = new AccessLogs(new ReportDelivery(node.store(), clock), catalog, "us-east-1", clock,
-                failures::incrementAndGet);
+                failures::incrementAndGet, alarms);
         gateway = GatewayFixture.start(node.store(), UnaryOperator.identity(), request -> {
             logs.ended(request);
             if (request.status() == 404) {
@@ -89,12 +100,14 @@ class BucketReportsTest {
         readAndDeliver();
         assertThat(keys("")).isEmpty();
         assertThat(failures).hasPositiveValue();
+        assertThat(alarms()).containsOnlyKeys("access logs of bucket source");
 
         allow("logging.s3.amazonaws.com");
         readAndDeliver();
         assertThat(keys("")).singleElement().asString().matches("logs/[0-9-]{20}[0-9A-F]{16}");
         assertThat(text(keys("").getFirst())).contains(" source [", " REST.GET.OBJECT a%20b \"GET /source/a%20b?",
                 "X-Amz-Signature=XXXX&", "\" 404 NoSuchKey ", " SigV4 - QueryString ");
+        assertThat(alarms()).isEmpty();
     }
 
     @Test
@@ -131,10 +144,12 @@ class BucketReportsTest {
                 .hasSize(1);
         runInventory(0);
         assertThat(failures).hasValue(1);
+        assertThat(alarms()).containsOnlyKeys("inventory All of bucket source");
 
         allow("s3.amazonaws.com");
         runInventory(0);
         runInventory(5);
+        assertThat(alarms()).isEmpty();
         assertThat(keys("")).hasSize(3);
         String data = keys(".csv.gz").getFirst();
         assertThat(text("source/All/2030-01-07T10-00Z/manifest.json")).contains(data,
@@ -153,7 +168,8 @@ class BucketReportsTest {
 
     private void runInventory(int day) throws ObjectStoreException {
         new InventoryScheduler(node.store(), catalog, checkpoints,
-                Clock.fixed(MONDAY.plus(Duration.ofDays(day)), ZoneOffset.UTC), failures::incrementAndGet).writeDue();
+                Clock.fixed(MONDAY.plus(Duration.ofDays(day)), ZoneOffset.UTC), failures::incrementAndGet, alarms)
+                .writeDue();
     }
 
     private void logTo(String target) {

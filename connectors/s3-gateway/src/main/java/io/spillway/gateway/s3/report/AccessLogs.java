@@ -42,6 +42,7 @@ public final class AccessLogs implements RequestObserver {
     private final String region;
     private final Clock clock;
     private final Runnable dropped;
+    private final DeliveryAlarms alarms;
     private final BucketCatalog buckets;
     /** Spares each request a look-up in the metadata store. */
     private final Cache<ContainerName, Optional<Source>> sources = Caffeine.newBuilder().maximumSize(10_000)
@@ -56,7 +57,9 @@ public final class AccessLogs implements RequestObserver {
     private record Batch(Partition partition, Instant begun, StringBuilder lines) {}
 
     /** @param dropped called for each record that is lost */
-    public AccessLogs(ReportDelivery delivery, BucketCatalog buckets, String region, Clock clock, Runnable dropped) {
+    public AccessLogs(ReportDelivery delivery, BucketCatalog buckets, String region, Clock clock, Runnable dropped,
+            DeliveryAlarms alarms) {
+        this.alarms = alarms;
         this.delivery = delivery;
         this.buckets = buckets;
         this.region = region;
@@ -124,6 +127,7 @@ public final class AccessLogs implements RequestObserver {
         Source source = batch.partition.source;
         ContainerName target = source.bucket.namespace().bucket(source.logging.required("TargetBucket"));
         String lines = batch.lines.toString();
+        var report = new DeliveryAlarms.Report(source.bucket, "");
         try {
             // Another account may have taken the name of a deleted target.
             if (buckets.find(target).filter(found -> found.owner().equals(source.owner)).isEmpty()) {
@@ -134,8 +138,10 @@ public final class AccessLogs implements RequestObserver {
                             BucketLogging.grants(source.logging, source.owner), Optional.empty()),
                     key(batch.partition),
                     "text/plain", lines.getBytes(StandardCharsets.UTF_8));
+            alarms.delivered(report);
         } catch (S3Exception | ObjectStoreException | IOException e) {
             lines.lines().forEach(_ -> dropped.run());
+            alarms.failed(report, Acl.LOG_SERVICE, e);
             LOG.warn("Dropped access logs of bucket {}: {}. Check that bucket {} is writable and that its policy"
                     + " allows s3:PutObject to the service {}", source.bucket, e.getMessage(), target, Acl.LOG_SERVICE);
         }

@@ -35,11 +35,13 @@ public final class InventoryScheduler {
     private final KeptTexts checkpoints;
     private final Clock clock;
     private final Runnable failed;
+    private final DeliveryAlarms alarms;
     private final Map<String, Instant> retries = new HashMap<>();
 
     /** @param failed called for each report that could not be written */
     public InventoryScheduler(ObjectStore store, BucketCatalog buckets, KeptTexts checkpoints, Clock clock,
-            Runnable failed) {
+            Runnable failed, DeliveryAlarms alarms) {
+        this.alarms = alarms;
         this.store = store;
         this.buckets = buckets;
         this.checkpoints = checkpoints;
@@ -83,11 +85,14 @@ public final class InventoryScheduler {
         if (checkpoints.find(name).equals(Optional.of(period))) {
             return;
         }
+        var report = new DeliveryAlarms.Report(bucket, inventory.required("Id"));
         try {
             new InventoryReport(store, clock, bucket, inventory).write();
             checkpoints.keep(name, period);
+            alarms.delivered(report);
         } catch (S3Exception | ObjectStoreException | IOException e) {
             failed.run();
+            alarms.failed(report, InventoryReport.SERVICE, e);
             retries.put(name, clock.instant().plus(RETRY));
             LOG.warn(
                     "Inventory {} of bucket {} failed: {}. Check that the destination is writable and that its policy"

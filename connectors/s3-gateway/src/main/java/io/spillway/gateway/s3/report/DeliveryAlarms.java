@@ -1,0 +1,90 @@
+package io.spillway.gateway.s3.report;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+
+/**
+ * Keeps an alarm for each access log and inventory whose last delivery failed. Any node delivers and any node may lead, so each
+ * tells its results to all, as lines of bucket, inventory ID and problem.
+ */
+public final class DeliveryAlarms {
+    /** Results in one message; the rest wait for the next. */
+    private static final int AT_ONCE = 50;
+
+    private final BucketCatalog buckets;
+    private final BiConsumer<String, String> raise;
+    private final Consumer<String> clear;
+    /** One result for each configured report; the empty text is success. */
+    private final Map<Report, String> unsent = new ConcurrentHashMap<>();
+    private final Set<Report> failing = ConcurrentHashMap.newKeySet();
+
+    /** @param inventory its ID; empty for the access log */
+    record Report(ContainerName bucket, String inventory) {
+        private String subject() {
+            return (inventory.isEmpty() ? "access logs" : "inventory " + inventory) + " of bucket " + bucket;
+        }
+    }
+
+    public DeliveryAlarms(BucketCatalog buckets, BiConsumer<String, String> raise, Consumer<String> clear) {
+        this.buckets = buckets;
+        this.raise = raise;
+        this.clear = clear;
+    }
+
+    void delivered(Report report) {
+        unsent.put(report, "");
+    }
+
+    void failed(Report report, String service, Exception cause) {
+        unsent.put(report, "The last delivery failed. Check that the destination is writable and that its policy allows"
+                + " s3:PutObject to the service " + service + ". Cause: "
+                + String.valueOf(cause.getMessage()).replaceAll("\\s", " "));
+    }
+
+    /** Sends new results to {@link #receive} on every node, and ends the alarms of reports that were turned off. For one thread. */
+    public void publish(Consumer<String> allNodes) {
+        List<String> lines = unsent.keySet().stream().limit(AT_ONCE).toList().stream()
+                .map(report -> report.bucket + "\t" + report.inventory + "\t" + unsent.remove(report)).toList();
+        if (!lines.isEmpty()) {
+            allNodes.accept(String.join("\n", lines));
+        }
+        failing.stream().filter(report -> !isEnabled(report)).toList().forEach(report -> note(report, ""));
+    }
+
+    public void receive(String results) {
+        results.lines().map(line -> line.split("\t", 3))
+                .forEach(fields -> note(new Report(new ContainerName(fields[0]), fields[1]), fields[2]));
+    }
+
+    private synchronized void note(Report report, String problem) {
+        if (!problem.isEmpty()) {
+            failing.add(report);
+            raise.accept(report.subject(), problem);
+        } else if (failing.remove(report)) {
+            clear.accept(report.subject());
+        }
+    }
+
+    private boolean isEnabled(Report report) {
+        try {
+            return buckets.find(report.bucket).map(BucketCatalog.Settings::documents)
+                    .filter(documents -> report.inventory.isEmpty()
+                            ? BucketLogging.DOCUMENT.in(documents).flatMap(status -> status.find(BucketLogging.ENABLED))
+                                    .isPresent()
+                            : BucketInventory.all(documents).stream().anyMatch(
+                                    one -> one.required("Id").equals(report.inventory)
+                                            && one.required("IsEnabled").equals("true")))
+                    .isPresent();
+        } catch (ObjectStoreException _) {
+            // Unknown, so the alarm stays.
+            return true;
+        }
+    }
+}
