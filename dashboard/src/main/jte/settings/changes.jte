@@ -4,6 +4,9 @@
 @param AuditAnswer audit
 @template.layout(visit = visit, title = "Changes", command = "tail audit.log", content = @`
 @template.settings.menu(visit = visit, here = "changes")
+@if(audit.unreadNodes() != null && !audit.unreadNodes().isEmpty())
+<p class="notice">Changes may be missing. The logs of these nodes could not be read: ${String.join(", ", audit.unreadNodes())}</p>
+@endif
 @if(audit.changes().isEmpty())
 <p>No changes yet.</p>
 @else

@@ -3,10 +3,15 @@ package io.spillway.admin;
 import java.util.List;
 
 import io.micronaut.serde.annotation.Serdeable;
+import org.jspecify.annotations.Nullable;
 
-/** The latest changes that somebody made through this API, newest first. */
+/**
+ * The latest changes that somebody made through this API, newest first.
+ *
+ * @param unreadNodes the nodes whose logs could not be read, so that their changes are missing
+ */
 @Serdeable
-public record AuditAnswer(List<Change> changes) {
+public record AuditAnswer(List<Change> changes, @Nullable List<String> unreadNodes) {
     /** Who asked for what, on what, and with which result; all as the log has it. */
     @Serdeable
     public record Change(String time, String who, String what, String on, String result, String client) {}

@@ -51,15 +51,18 @@ final class LeaderFilter implements Ordered {
                 || path.startsWith(TenantFilter.ROUTES + "/endpoint")) {
             return null;
         }
-        AccessFilter.leaveToOthers(request);
         Map<String, String> headers = new HashMap<>();
         SENT.forEach(name -> Optional.ofNullable(request.getHeaders().get(name))
                 .ifPresent(value -> headers.put(name, value)));
         try {
             return nodes.elsewhere(new AdminRequestHandler.Request(request.getMethodName(),
                     uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery(), api.person(request), headers,
-                    body == null ? new byte[0] : body)).map(LeaderFilter::answer).orElse(null);
+                    body == null ? new byte[0] : body)).map(answer -> {
+                        AccessFilter.leaveToOthers(request);
+                        return answer(answer);
+                    }).orElse(null);
         } catch (IOException e) {
+            AccessFilter.leaveToOthers(request);
             return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE).body(new ErrorAnswer(
                     "the leader does not answer (" + e.getMessage() + "); try again in a few seconds"));
         }

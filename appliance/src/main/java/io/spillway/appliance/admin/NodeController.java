@@ -1,6 +1,7 @@
 package io.spillway.appliance.admin;
 
 import java.io.IOException;
+import java.util.Optional;
 
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Controller;
@@ -15,17 +16,17 @@ import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.configuration.LogConfiguration;
 import io.spillway.appliance.configuration.LogConfiguration.Destination;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.appliance.log.AuditLog;
+import io.spillway.membership.ClusterMembership;
 
 /** How this node is set up, and who changed what. */
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class NodeController {
-    private static final int CHANGES = 100;
-
     private final Facts facts;
+    private final Optional<ClusterMembership> nodes;
 
-    NodeController(Facts facts) {
+    NodeController(Facts facts, Optional<ClusterMembership> nodes) {
+        this.nodes = nodes;
         this.facts = facts;
     }
 
@@ -36,7 +37,7 @@ public class NodeController {
         return new ConfigurationAnswer(facts.configuration().settings());
     }
 
-    /** The last hundred lines of the audit log, newest first. */
+    /** The last hundred lines of the audit logs of all nodes, newest first. */
     @Get("/audit")
     @Needs(Role.OPERATOR)
     AuditAnswer audit() throws IOException {
@@ -45,6 +46,8 @@ public class NodeController {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "log.audit is stderr, so the audit log is in the appliance's output, for example in journalctl");
         }
-        return new AuditAnswer(AuditLog.last(log.folder(), CHANGES));
+        return nodes.isPresent() && nodes.get().isTogether()
+                ? ClusterAudit.ofAll(nodes.get())
+                : ClusterAudit.ofThisNode(log);
     }
 }

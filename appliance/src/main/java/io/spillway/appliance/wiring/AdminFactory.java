@@ -9,6 +9,7 @@ import io.micronaut.context.ApplicationContext;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.ClusterAudit;
 import io.spillway.appliance.admin.SiteHistory;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
@@ -69,6 +70,7 @@ final class AdminFactory {
     @Singleton
     AdminServer server(ApplicationContext context, ClusterMembership membership) throws StartException {
         AdminConfiguration admin = configuration.admin();
+        ClusterAudit.serve(membership, configuration.log());
         try {
             AdminServer server = shutdown.add("admin port", AdminServer.start(context, admin));
             membership.administeredBy(server.administration());
