@@ -11,6 +11,7 @@ import java.util.Optional;
 
 import io.micronaut.context.ApplicationContext;
 import io.micronaut.context.exceptions.BeanContextException;
+import io.micronaut.web.router.Router;
 import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.admin.SiteHistory;
 import io.spillway.appliance.configuration.AdminConfiguration;
@@ -67,6 +68,7 @@ public final class Appliance implements AutoCloseable {
 
     private final ShutdownStack shutdown;
     private final RunFile endpoints;
+    private final Router router;
     private final Optional<URI> swift;
     private final Path data;
     private final Optional<URI> login;
@@ -77,6 +79,7 @@ public final class Appliance implements AutoCloseable {
         context.getBean(Metrics.class).observe(context.getBean(FunctionTriggers.class));
         context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
         PORTS.forEach(context::getBean);
+        this.router = context.getBean(Router.class);
         context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
         // Data moves only once nothing can fail the start.
         context.getBean(TieringEngine.class).start();
@@ -154,6 +157,10 @@ public final class Appliance implements AutoCloseable {
 
     public Path data() {
         return data;
+    }
+
+    Router router() {
+        return router;
     }
 
     List<String> stopOrder() {

@@ -293,7 +293,7 @@ class PagesTest {
         assertThat(api("/v1/backups")).isEqualTo("[]");
         assertThat(api("/v1/configuration")).contains(
                 "{\"key\":\"tier.parallel-moves\",\"value\":\"8\",\"origin\":\"\",\"fallback\":\"8\",\"meaning\":");
-        assertThat(api("/v1/audit")).isEqualTo("{\"changes\":[]}");
+        assertThat(api("/v1/audit")).isEqualTo("{\"changes\":[],\"unreadNodes\":[]}");
     }
 
     /** Strangers reach this route, and what they send would be held in memory. */

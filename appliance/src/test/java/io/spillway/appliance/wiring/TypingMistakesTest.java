@@ -1,4 +1,4 @@
-package io.spillway.appliance.admin;
+package io.spillway.appliance.wiring;
 
 import java.lang.reflect.RecordComponent;
 import java.net.http.HttpClient;
@@ -7,61 +7,55 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 import io.micronaut.core.type.Argument;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.web.router.UriRouteInfo;
-import io.spillway.appliance.configuration.AdminConfiguration;
-import io.spillway.appliance.configuration.HostPort;
-import io.spillway.appliance.credentials.AccessKeyGenerator;
-import io.spillway.appliance.credentials.AdminKeys;
-import io.spillway.appliance.wiring.TierOnDisk;
-import io.spillway.cluster.api.account.Secret;
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.credentials.AdminToken;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A typing mistake in a request never widens what it does. */
+/** A typing mistake in a request never widens what it does. Isolated, because an appliance takes over the process's logging. */
+@Isolated
 class TypingMistakesTest {
-    private static final String TOKEN = "the-token-of-this-test";
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private static TierOnDisk tier;
-    private static AdminServer server;
+    private static Appliance appliance;
+    private static String token;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        tier = TierOnDisk.open(folder);
-        tier.createBucket("films");
-        var random = new SecureRandom();
-        server = AdminFixture.start(
-                new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
-                AdminKeys.open(folder, new Secret(TOKEN), random, Clock.systemUTC()), OneObjectView.FACTS,
-                new AdminFixture.Ports(new OneObjectView(), tier.keys(), new AccessKeyGenerator(random), tier.quotas(),
-                        Clock.systemUTC(), tier.routes(), tier.metrics(new OneObjectView())));
+        Configuration configuration = new Configuration.Builder().data(folder.resolve("data").toString())
+                .s3("127.0.0.1:0").admin("127.0.0.1:0").build();
+        appliance = Appliance.start(configuration, "test", Map.of(), Clock.systemUTC(), Optional.empty());
+        token = AdminToken.read(appliance.data()).reveal();
+        assertThat(send("POST /v1/s3/requests", "{'method':'PUT','account':'default','bucket':'films'}").statusCode())
+                .isEqualTo(200);
     }
 
     @AfterAll
     static void stop() {
-        server.close();
-        tier.close();
+        appliance.close();
         HTTP.close();
     }
 
     @Test
     void everyRouteRefusesANearMissAndAWrongTypeOfEachField() throws Exception {
-        List<UriRouteInfo<?, ?>> routes = server.router().uriRoutes()
+        List<UriRouteInfo<?, ?>> routes = appliance.router().uriRoutes()
                 .filter(route -> route.getUriMatchTemplate().toString().startsWith("/v1/"))
                 .filter(route -> !route.getHttpMethodName().equals("HEAD")).toList();
         assertThat(routes).hasSizeGreaterThan(100);
@@ -142,8 +136,8 @@ class TypingMistakesTest {
 
     private static HttpResponse<String> send(String request, String body) throws Exception {
         String[] words = request.split(" ", 2);
-        return HTTP.send(HttpRequest.newBuilder(server.address().resolve(words[1]))
-                .header("Content-Type", "application/json").header("Authorization", "Bearer " + TOKEN)
+        return HTTP.send(HttpRequest.newBuilder(appliance.admin().resolve(words[1]))
+                .header("Content-Type", "application/json").header("Authorization", "Bearer " + token)
                 .method(words[0], BodyPublishers.ofString(body.replace('\'', '"'))).build(), BodyHandlers.ofString());
     }
 }
