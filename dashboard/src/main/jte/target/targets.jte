@@ -24,6 +24,7 @@
 <div><dt>Stored</dt><dd>${Words.size(holds.bytes())}</dd><dd class="muted">${Words.count(holds.objects(), "object version")}</dd></div>
 <div><dt>Moved today</dt><dd>${Words.size(holds.bytesToday())}</dd><dd class="muted">${Words.count(holds.movedToday(), "move")}@if(holds.waiting() > 0), <a href="/work">${Words.count(holds.waiting())} queued</a>@endif</dd></div>
 <div><dt>Last backup</dt><dd>@template.part.time(at = holds.lastBackup())</dd><dd class="muted">next: @template.part.time(at = holds.nextBackup())</dd></div>
+<div><dt>Restore check passed</dt><dd>@template.part.time(at = holds.lastRestoreCheck())</dd></div>
 <div><dt>Requests since startup</dt><dd>${Words.count(row.target().calls())}</dd><dd class="muted">${Words.count(row.target().failedCalls())} failed</dd></div>
 </dl>
 <details class="target-details"><summary>Details</summary>

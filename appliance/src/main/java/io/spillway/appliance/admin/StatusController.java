@@ -141,6 +141,6 @@ public class StatusController {
                 backup.last().filter(at -> !at.isAfter(clock.instant()))
                         .or(() -> there.backup().filter(at -> !at.isAfter(clock.instant()))).orElse(null),
                 backup.next(), there.shredded(), there.deadBytes(),
-                target.rest().map(Targets.Rest::until).orElse(null));
+                target.rest().map(Targets.Rest::until).orElse(null), backups.lastCheck(name).orElse(null));
     }
 }

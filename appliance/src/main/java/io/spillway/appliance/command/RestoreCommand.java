@@ -152,7 +152,8 @@ final class RestoreCommand implements Callable<Integer> {
                         .toList(),
                 rebuilt.totals().objects(), rebuilt.totals().bytes(), rebuilt.totals().lost(),
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,
-                problems.isEmpty(), rehearse, seconds, List.copyOf(restored.report().reach().fenced().keySet()),
+                problems.isEmpty(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
+                List.copyOf(restored.report().reach().fenced().keySet()),
                 RestoreProblems.notes(restored.report()));
     }
 
@@ -166,6 +167,10 @@ final class RestoreCommand implements Callable<Integer> {
                 : "restored from target %s into %s%n%n".formatted(restored.target(),
                         data)));
         text.append(buckets);
+        if (restored.settingsAsOf() != null) {
+            text.append("settings as of %s; access keys and admin keys that were deleted since work again%n"
+                    .formatted(restored.settingsAsOf().truncatedTo(ChronoUnit.SECONDS)));
+        }
         if (!restored.fencedTargets().isEmpty()) {
             text.append(restored.rehearsal() ? "it would take over: " : "taken over: ")
                     .append(String.join(", ", restored.fencedTargets())).append('\n');
@@ -190,7 +195,8 @@ final class RestoreCommand implements Callable<Integer> {
     @Serdeable
     record RestoreAnswer(String cluster, String node, String target, long ownerEpoch, Instant newestCopy,
             List<Bucket> buckets, long objects, long bytes, long lostObjects, long lostBytes, @Nullable String lostList,
-            List<String> problems, boolean complete, boolean rehearsal, long seconds, List<String> fencedTargets,
+            List<String> problems, boolean complete, boolean rehearsal, long seconds, @Nullable Instant settingsAsOf,
+            List<String> fencedTargets,
             List<String> notes) {
 
         /** A bucket that is there again, as of its backup in {@code target}. */

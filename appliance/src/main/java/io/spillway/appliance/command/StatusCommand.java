@@ -143,6 +143,12 @@ final class StatusCommand implements Callable<Integer> {
         }
         StringBuilder text = new StringBuilder(table.toString());
         text.append('\n').append(backups);
+        for (Target target : status.targets()) {
+            if (target.lastRestoreCheck() != null) {
+                text.append(Paragraph.of("%s last passed the restore check at %s".formatted(target.target(),
+                        TIME.format(target.lastRestoreCheck()))));
+            }
+        }
         if (status.counted() == null) {
             text.append("the objects in targets are still being counted\n");
         }

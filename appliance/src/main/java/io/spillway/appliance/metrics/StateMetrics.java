@@ -242,6 +242,9 @@ public final class StateMetrics {
                         tags.and("currency", price.currency()), price.standing(in.objects(), in.bytes()).amount()));
             }
         });
+        Map<Tags, Number> checks = new LinkedHashMap<>();
+        sources.targets().list().stream().filter(target -> !target.readOnly()).map(target -> target.record().name())
+                .forEach(target -> checks.put(Tags.of(TARGET, target), sources.backups().checkAge(target).toSeconds()));
         Map<Tags, Number> backups = new LinkedHashMap<>();
         sources.targets().list().stream().map(target -> target.record().name()).forEach(
                 target -> backups.put(Tags.of(TARGET, target), sources.backups().age(target).toSeconds()));
@@ -258,6 +261,8 @@ public final class StateMetrics {
         gauge("backup.age.seconds",
                 "Age of the last full metadata backup in a target, or of the target itself if it has none.",
                 backups);
+        gauge("restore.check.age.seconds",
+                "Time since a target last held all that a restore needs, or the target's age if it never did.", checks);
         gauge("tier.waiting.objects", "Objects waiting for a move or recall.", waiting);
         gauge("tier.restoring.objects",
                 "Objects in archive classes of targets that are being restored; a pack counts as one object.",

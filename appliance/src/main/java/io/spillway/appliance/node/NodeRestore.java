@@ -32,6 +32,7 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.chunk.ChunkException;
+import io.spillway.cluster.chunk.ChunkFiles;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.datadirectory.DataDirectory;
@@ -45,6 +46,7 @@ import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder.Secrets;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.cluster.registry.SealedTargets;
+import io.spillway.cluster.salvage.MovedChunks;
 import io.spillway.format1.MigratingRebuild;
 import io.spillway.tier.restore.Restore;
 import io.spillway.tier.restore.Restore.PlainBackups;
@@ -121,7 +123,8 @@ public final class NodeRestore {
         RecoveredKeys keys = unlock(from, kept);
         Optional<Path> masterKey = kept.masterKey();
         NodeConfiguration node = configuration.node();
-        List<VolumeIdentity> volumes = volumesOf(cluster, node);
+        List<ChunkFiles> chunks = volumesOf(cluster, node);
+        List<VolumeIdentity> volumes = chunks.stream().map(ChunkFiles::identity).toList();
         try (DataDirectory directory = DataDirectory.claimForRestore(node.data())) {
             Path data = directory.path();
             NativeLibraries.keepIn(data.resolve(NodeFolders.NATIVE));
@@ -140,7 +143,7 @@ public final class NodeRestore {
                     .toList();
             Restored restored;
             try (var targets = new RestoreTargets(from, keys, master, recovery, plain, kept.plain())) {
-                restored = restore(data, identity, from, targets, volumes, secrets, purpose);
+                restored = restore(data, identity, from, targets, chunks, secrets, purpose);
             }
             switch (purpose) {
                 case NODE -> {
@@ -182,21 +185,35 @@ public final class NodeRestore {
                         + (e instanceof FileSystemException ? e : e.getMessage()), e);
             }
         }
-        return from.unlock(kept.recoveryKey(), kept.missing());
+        try {
+            return from.unlock(kept.recoveryKey(), kept.missing());
+        } catch (CredentialsException e) {
+            // A former owner's keys were never wrapped for a later recovery key.
+            for (RecoveryKey former : from.formerOwner().isPresent() ? kept.formerKeys() : List.<RecoveryKey>of()) {
+                try {
+                    return from.unlock(Optional.of(former), kept.missing());
+                } catch (CredentialsException also) {
+                    e.addSuppressed(also);
+                }
+            }
+            throw e;
+        }
     }
 
     private Restored restore(Path data, NodeIdentity identity, RestoreSource from, RestoreTargets targets,
-            List<VolumeIdentity> volumes, Secrets secrets, Purpose purpose)
+            List<ChunkFiles> volumes, Secrets secrets, Purpose purpose)
             throws IOException, CloudException, RestoreException, StartException {
         Set<VolumeId> atHand = new HashSet<>();
-        volumes.forEach(volume -> atHand.add(volume.volume()));
+        volumes.forEach(volume -> atHand.add(volume.identity().volume()));
         var graces = new Graces(configuration.tier().garbageGrace());
         var settings = new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), atHand, graces, secrets);
         DirectoryRebuilder files = DirectoryRebuilder.begin(settings, clock);
         var rebuilder = new MigratingRebuild(files, identity.cluster(), clock);
         var restore = new Restore(targets.named(), () -> targets.openers(files.targets()), data.resolve(SCRATCH),
                 progress);
-        try (LostObjectList lost = new LostObjectList(data.resolve(LostObjectList.NAME))) {
+        try (LostObjectList lost = new LostObjectList(data.resolve(LostObjectList.NAME));
+                var moved = new MovedChunks(volumes, data.resolve(SCRATCH).resolve("chunks.db"))) {
+            files.relinkWith(moved);
             RestoreReport report = from.formerOwner().isPresent()
                     ? restore.ofFormerOwner(identity.cluster(), rebuilder, lost)
                     : switch (purpose) {
@@ -265,9 +282,9 @@ public final class NodeRestore {
     }
 
     /** Volumes that outlived the node, which stand outside its data directory. */
-    private static List<VolumeIdentity> volumesOf(ClusterId cluster, NodeConfiguration node) throws StartException {
+    private static List<ChunkFiles> volumesOf(ClusterId cluster, NodeConfiguration node) throws StartException {
         try {
-            List<VolumeIdentity> found = new ArrayList<>();
+            List<ChunkFiles> found = new ArrayList<>();
             for (Path volume : node.volumes()) {
                 if (!node.inside(volume) && DirectoryChunkVolume.isAt(volume)) {
                     VolumeIdentity identity = DirectoryChunkVolume.identityOf(volume);
@@ -276,7 +293,7 @@ public final class NodeRestore {
                                 + ", and the target to " + cluster
                                 + "; name the lost node's volumes, or empty folders");
                     }
-                    found.add(identity);
+                    found.add(new ChunkFiles(volume));
                 }
             }
 

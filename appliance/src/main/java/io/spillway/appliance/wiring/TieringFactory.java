@@ -24,6 +24,7 @@ import io.spillway.tier.restore.TargetRemains;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tiering.backup.BackupSchedule;
 import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.backup.RestoreCheck;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.keys.AccountKeys;
 import io.spillway.tiering.policy.PolicyRegistry;
@@ -109,9 +110,11 @@ final class TieringFactory {
     }
 
     @Singleton
-    BackupScheduler backups(TieringEngine engine, TargetRecords targets) {
+    BackupScheduler backups(TieringEngine engine, TargetRecords targets, OpenTargets open, AccountKeys keys) {
         return shutdown.add("backup scheduler", new BackupScheduler(engine, targets,
-                new BackupSchedule(directory.texts(), configuration.tier().backupInterval(), clock), clock));
+                new BackupSchedule(directory.texts(), configuration.tier().backupInterval(), clock),
+                new RestoreCheck(engine, open, keys, directory.texts(), directory.levels()), directory::settingsStamp,
+                clock));
     }
 
     @Singleton

@@ -6,11 +6,14 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
@@ -40,6 +43,7 @@ abstract class DisasterScenario {
     Path folder;
     private final List<TierOnDisk> running = new ArrayList<>();
     private int restores;
+    volatile Duration ahead = Duration.ZERO;
 
     @AfterEach
     void stop() {
@@ -51,7 +55,8 @@ abstract class DisasterScenario {
     }
 
     TierOnDisk start(String name, NodeIdentity identity) throws Exception {
-        running.add(TierOnDisk.open(folder.resolve(name), identity, Clock.systemUTC()));
+        InstantSource time = () -> Instant.now().plus(ahead);
+        running.add(TierOnDisk.open(folder.resolve(name), identity, time.withZone(ZoneOffset.UTC)));
         return running.getLast();
     }
 
@@ -119,6 +124,14 @@ abstract class DisasterScenario {
                 .deleteContainer(new RequestContext(
                         new RequestContext.Principal.AccountPrincipal(AccountName.DEFAULT, "test", KeyRights.ALL),
                         "test", Instant.now().plusSeconds(120)), new ContainerName(bucket));
+    }
+
+    static void await(Callable<Boolean> condition) throws Exception {
+        long end = System.nanoTime() + Duration.ofMinutes(3).toNanos();
+        while (!condition.call()) {
+            assertThat(System.nanoTime()).isLessThan(end);
+            Thread.sleep(20);
+        }
     }
 
     static byte[] content(String key) {

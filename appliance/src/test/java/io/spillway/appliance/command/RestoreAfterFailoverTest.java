@@ -6,10 +6,8 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 
 import com.sun.net.httpserver.HttpServer;
@@ -23,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Two sites share an encrypted target, and only the buckets hot-* are replicated. */
 class RestoreAfterFailoverTest extends DisasterScenario {
@@ -71,14 +70,6 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     @AfterEach
     void closeDoor() {
         door.stop(0);
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            Thread.sleep(20);
-        }
     }
 
     /** Returns what the takeover says. */
@@ -157,11 +148,31 @@ class RestoreAfterFailoverTest extends DisasterScenario {
         renewRecoveryKey(secondary);
 
         assertThat(answer(restore("cold", "--rehearse", "--former-recovery-key", retired)).problems()).isEmpty();
+        assertThat(answer(
+                restore("cold", "--rehearse", "--former-owner", first.cluster(), "--former-recovery-key", retired))
+                .problems()).isEmpty();
         CommandRun run = restore("cold");
 
         assertThat(answer(run).problems()).singleElement().asString().contains("--former-recovery-key");
         assertThat(start(run).read("archive", "k")).isEqualTo(content("k"));
         assertThat(files("cold", first.cluster() + "/keys/")).as("the retired key opens no account's key").hasSize(1);
+    }
+
+    @Test
+    void aTargetWithTheFormerOwnersOnlyCopyKeepsItsKeys() throws Exception {
+        failOver();
+        secondary.delete("hot-1", "k");
+        following.remove();
+        await(() -> {
+            ahead = ahead.plusDays(8);
+            var _ = secondary.routes().engine().collect();
+            return secondary.routes().targets().left("cold").objects() == 0;
+        });
+
+        assertThatThrownBy(() -> secondary.routes().targets().remove("cold")).hasMessageContaining("only copy");
+
+        assertThat(start(restore("cold", "--former-owner", first.cluster())).read("archive", "k"))
+                .isEqualTo(content("k"));
     }
 
     @Test

@@ -62,6 +62,18 @@ public final class MigratingRebuild implements DirectoryRebuild {
     }
 
     @Override
+    public boolean lacksInline(ContainerRef container) {
+        return rebuild.lacksInline(container);
+    }
+
+    @Override
+    public void fillInline(ContainerRef container, Path copy) throws UnusableCopyException, IOException {
+        if (!Format1File.matches(copy)) {
+            rebuild.fillInline(container, copy);
+        }
+    }
+
+    @Override
     public FormerOwner formerOwner(ClusterId cluster) {
         return rebuild.formerOwner(cluster);
     }

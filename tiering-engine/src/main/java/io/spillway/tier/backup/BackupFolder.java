@@ -26,7 +26,7 @@ import io.spillway.tier.proof.Proofs;
 import io.spillway.tier.target.Target;
 
 /** The backups of one file in one target. */
-record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked) {
+record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked, Instant horizon) {
 
     /** Fails if the file has had another owner since it was copied. */
     interface Fence {
@@ -72,7 +72,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         if (name.term() > BackupName.LAST_TERM) {
             throw new IOException(
                     "no backup can be newer than \"" + copies.newest().orElseThrow() + "\" in target "
-                            + target.name() + ", which Spillway has not made; remove it");
+                            + target.name() + ", which Spillway has not made; move it out of the target");
         }
         CloudKey key = BackupKeys.key(folder, name);
         CloudSource source = encryption.isPresent() ? EncryptedSource.whole(key, clear, encryption.get()) : clear;
@@ -99,7 +99,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         BackupName name = nameOf(sent.remote());
         // Uploads are left by a process that has ended, and the first backup of each process has removed them.
         boolean first = sent.before().newest().filter(newest -> newest.name().term() == name.term()).isEmpty();
-        return prune(sent.before().replacedBy(name), first ? uploadsUpTo(name) : List.of(), step);
+        return prune(sent.before().replacedBy(name, horizon), first ? uploadsUpTo(name) : List.of(), step);
     }
 
     /**
@@ -109,7 +109,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
      */
     Pruned prune(RemoteObject kept, Step step) throws CloudException {
         BackupName name = nameOf(kept);
-        return prune(copies().replacedBy(name), uploadsUpTo(name), step);
+        return prune(copies().replacedBy(name, horizon), uploadsUpTo(name), step);
     }
 
     private BackupName nameOf(RemoteObject copy) {
@@ -136,15 +136,27 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         return new Pruned.Nothing();
     }
 
-    /** Whether this is an increment whose full backup no longer has the checksum that it was stored with. */
-    boolean hasDamagedBase(BackupName last) throws CloudException {
-        List<StoredBackups.Entry> chain = last.parent().isEmpty() ? List.of() : copies().chain(last);
+    /** Whether a restore would read the recorded backup, and find each file of its chain as it was stored. */
+    boolean isIntact(RemoteObject recorded, StoredBackups stored) throws CloudException {
+        BackupName name = nameOf(recorded);
+        if (!stored.restores(name) || stored.newest()
+                .filter(entry -> entry.length() == recorded.length() && entry.ref().equals(target.exact(recorded)))
+                .isEmpty()) {
+            return false;
+        }
+        List<StoredBackups.Entry> chain = stored.chain(name);
         try {
-            return !chain.isEmpty()
-                    && !target.store().stat(chain.getFirst().ref().ref())
-                            .provesSameAs(target.store().recorded(chain.getFirst().ref().ref()));
-        } catch (CloudException.Corrupt | CloudException.NotFound | CloudException.PreconditionFailed _) {
+            // A cloud would repeat what the listing has shown of the last file. A folder reads it again.
+            for (StoredBackups.Entry link : target.store().identity().isFolder()
+                    ? chain
+                    : chain.subList(0, chain.size() - 1)) {
+                if (!target.store().stat(link.ref().ref()).provesSameAs(target.store().recorded(link.ref().ref()))) {
+                    return false;
+                }
+            }
             return true;
+        } catch (CloudException.Corrupt | CloudException.NotFound | CloudException.PreconditionFailed _) {
+            return false;
         }
     }
 

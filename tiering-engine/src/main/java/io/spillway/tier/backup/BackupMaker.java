@@ -3,6 +3,7 @@ package io.spillway.tier.backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.NamespaceBackups;
@@ -47,6 +49,7 @@ public final class BackupMaker {
     private final ContainerBackups containers;
     private final NamespaceBackups namespace;
     private final Candidates candidates;
+    private final BackupContent.InlineRule inline;
     private final Place place;
     private final Tools tools;
     private final LockedBackups locked;
@@ -61,17 +64,21 @@ public final class BackupMaker {
      * Who makes backups, and where their files are written meanwhile.
      *
      * @param scratch a directory of our own with room for a container's file
+     * @param retention as {@link StoredBackups#retention}
      */
-    public record Place(ClusterId cluster, BucketEpochs owner, Path scratch, Targets targets, Peers peers) {}
+    public record Place(ClusterId cluster, BucketEpochs owner, Path scratch, Targets targets, Peers peers,
+            Duration retention) {}
 
     /** Injected so that tests own them. */
     public record Tools(AlarmBook alarms, InstantSource time, Failpoints failpoints) {}
 
-    public BackupMaker(ContainerBackups containers, NamespaceBackups namespace, Candidates candidates, Place place,
+    public BackupMaker(ContainerBackups containers, NamespaceBackups namespace, Candidates candidates,
+            BackupContent.InlineRule inline, Place place,
             Tools tools) {
         this.containers = containers;
         this.namespace = namespace;
         this.candidates = candidates;
+        this.inline = inline;
         this.place = place;
         this.tools = tools;
         this.locked = new LockedBackups(tools.time());
@@ -118,15 +125,16 @@ public final class BackupMaker {
         return new BackupListing(target, place.cluster());
     }
 
-    /** Makes no request for a bucket that has not changed, and whose full backup the listing shows to be in order. */
+    /** Makes no request to a cloud for a bucket that has not changed, and whose full backup the listing shows to be in order. */
     Backup backUp(ContainerRef container, Target target, BackupListing listing)
             throws ObjectStoreException, CloudException, IOException {
         Optional<Recorded> last = recorded(container, target).filter(Recorded::complete);
-        if (last.isPresent() && hasKey(last.get(), key(container, target)) && !listing.hasOpenUpload(container)) {
+        BackupContent wanted = wanted(container, target);
+        if (last.isPresent() && wanted.isThatOf(last.get()) && !listing.hasOpenUpload(container)) {
             StoredBackups stored = listing.advanceTo(container);
             BackupName name = nameOf(last.get().object());
-            if (name.parent().isEmpty() && stored.restores(name)
-                    && locked.removable(stored.replacedBy(name)).isEmpty()) {
+            if (name.parent().isEmpty() && isGood(container, target, last.get(), stored)
+                    && locked.removable(stored.replacedBy(name, horizon())).isEmpty()) {
                 return new Backup.Unchanged(last.get().object());
             }
         }
@@ -136,10 +144,18 @@ public final class BackupMaker {
 
     Backup backUpHere(ContainerRef container, Target target) throws ObjectStoreException, CloudException, IOException {
         Optional<Recorded> last = recorded(container, target).filter(Recorded::complete);
+        InlineObjects before = wanted(container, target).inline();
         Backup backup = all(container, target);
+        if (before.label().isPresent() && wanted(container, target).inline().label().isPresent()
+                && recorded(container, target).flatMap(Recorded::chain).flatMap(ContainerBackups.Chain::inline)
+                        .isEmpty()) {
+            throw new ObjectStoreException.InsufficientStorage(
+                    "its backup lacks the inline objects, because the disk of " + place.scratch()
+                            + " has no room for a copy of them; free some space there");
+        }
         if (backup instanceof Backup.Unchanged && last.isPresent() && last.get().chain().isEmpty()) {
             // A restore or an earlier release recorded it. Its encryption has been verified now, which the next run can skip.
-            var chain = new ContainerBackups.Chain(List.of(), idOf(key(container, target)));
+            var chain = wanted(container, target).chain(List.of());
             return inScratch(target, _ -> {
                 if (recorded(container, target).equals(last)) {
                     containers.record(container, last.get().object(), last.get().sequence(), Optional.of(chain));
@@ -155,24 +171,29 @@ public final class BackupMaker {
                 .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();
     }
 
-    private Optional<EncryptionKey> key(ContainerRef container, Target target)
+    private BackupContent wanted(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
         Optional<Candidates.ContainerEntry> entry = candidates.container(container);
-        return entry.isPresent() ? target.keys().of(entry.get().account()) : target.keys().ofNamespace();
+        if (entry.isEmpty()) {
+            return new BackupContent(target.keys().ofNamespace(), new InlineObjects.None());
+        }
+        Optional<EncryptionKey> key = target.keys().of(entry.get().account());
+        return new BackupContent(key, inline.of(entry.get(), key.isPresent()));
     }
 
-    private static Optional<String> idOf(Optional<EncryptionKey> key) {
-        return key.map(EncryptionKey::id);
-    }
-
-    private static boolean hasKey(Recorded backup, Optional<EncryptionKey> key) {
-        return backup.chain().filter(chain -> chain.key().equals(idOf(key))).isPresent();
+    /** Whether a backup may stay, or be built on. */
+    private boolean isGood(ContainerRef container, Target target, Recorded last, StoredBackups stored)
+            throws ObjectStoreException, CloudException, IOException {
+        BackupContent wanted = wanted(container, target);
+        return wanted.hasInlineOf(last) && folder(container, target).isIntact(last.object(), stored)
+                && !wanted.outdates(stored.chain(nameOf(last.object())), tools.time().instant(), horizon());
     }
 
     private Backup all(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
         Optional<Recorded> last = recorded(container, target);
-        if (last.isPresent() && folder(container, target).hasDamagedBase(nameOf(last.get().object()))) {
+        if (last.isPresent() && (last.get().complete() || !last.get().marks().isEmpty())
+                && !isGood(container, target, last.get(), folder(container, target).copies())) {
             return new Backup.Sent(
                     inScratch(target, scratch -> send(container, folder(container, target), scratch, false)));
         }
@@ -258,37 +279,59 @@ public final class BackupMaker {
         return made(sent);
     }
 
+    private Instant horizon() {
+        return tools.time().instant().minus(place.retention());
+    }
+
     private BackupFolder folder(ContainerRef container, Target target) {
-        return new BackupFolder(target, BackupKeys.folder(place.cluster(), container), tools.failpoints(), locked);
+        return new BackupFolder(target, BackupKeys.folder(place.cluster(), container), tools.failpoints(), locked,
+                horizon());
     }
 
     private RemoteObject send(ContainerRef container, BackupFolder folder, Path scratch, boolean mayContinue)
             throws ObjectStoreException, CloudException, IOException {
+        BackupContent wanted = wanted(container, folder.target());
+        try {
+            return send(container, folder, scratch, mayContinue, wanted);
+        } catch (ObjectStoreException.InsufficientStorage e) {
+            if (wanted.inline() instanceof InlineObjects.None) {
+                throw e;
+            }
+            // Releases wait for this backup, and they are what frees the disk.
+            Files.deleteIfExists(scratch);
+            return send(container, folder, scratch, mayContinue,
+                    new BackupContent(wanted.key(), new InlineObjects.None()));
+        }
+    }
+
+    private RemoteObject send(ContainerRef container, BackupFolder folder, Path scratch, boolean mayContinue,
+            BackupContent content)
+            throws ObjectStoreException, CloudException, IOException {
         Epoch epoch = place.owner().epoch(container);
         // Before the copy, so that it knows all that happened by then.
         long made = tools.time().millis();
-        Optional<EncryptionKey> key = key(container, folder.target());
         Optional<Recorded> last = recorded(container, folder.target())
-                .filter(backup -> mayContinue && !backup.marks().isEmpty() && hasKey(backup, key));
+                .filter(backup -> mayContinue && !backup.marks().isEmpty() && content.isThatOf(backup));
         List<StoredBackups.Entry> parents = last.isEmpty()
                 ? List.of()
                 : folder.copies().continued(nameOf(last.get().object()), Instant.ofEpochMilli(made));
         List<Long> earlier = last.map(backup -> backup.marks().subList(0, parents.size())).orElse(List.of());
         tools.failpoints().before(Step.BACKUP_COPY);
-        ContainerBackups.Copy copy = containers.copyTo(container, scratch, earlier.reversed().stream().findFirst());
+        ContainerBackups.Copy copy = containers.copyTo(container, scratch, earlier.reversed().stream().findFirst(),
+                content.inline());
         tools.failpoints().after(Step.BACKUP_COPY);
         List<Long> marks = new ArrayList<>(copy.incremental() ? earlier : List.of());
         copy.mark().ifPresent(marks::add);
         BackupName name = new BackupName(copy.sequence(), epoch.term(), made);
         BackupFolder.Sent sent = folder.put(copy.incremental() ? name.after(parents.getLast().name()) : name,
-                FileSource.of(scratch), key, Step.BACKUP_PUT,
+                FileSource.of(scratch), content.key(), Step.BACKUP_PUT,
                 tools.time().instant(), () -> requireEpoch(container, epoch));
         RemoteObject remote = sent.remote();
         requireEpoch(container, epoch);
         tools.failpoints().before(Step.BACKUP_RECORD);
         try {
             containers.record(container, remote, copy.sequence(),
-                    Optional.of(new ContainerBackups.Chain(marks, idOf(key))));
+                    Optional.of(content.chain(marks)));
         } catch (ObjectStoreException.Unavailable e) {
             // The container is going, so nothing would ever replace this copy.
             folder.remove(List.of(folder.target().exact(remote)));
@@ -365,7 +408,8 @@ public final class BackupMaker {
     }
 
     Backup namespace(Target target) throws ObjectStoreException, CloudException, IOException {
-        var folder = new BackupFolder(target, BackupKeys.namespaceFolder(place.cluster()), tools.failpoints(), locked);
+        var folder = new BackupFolder(target, BackupKeys.namespaceFolder(place.cluster()), tools.failpoints(), locked,
+                horizon());
         return new Backup.Sent(inScratch(target, scratch -> {
             long made = tools.time().millis();
             tools.failpoints().before(Step.NAMESPACE_COPY);

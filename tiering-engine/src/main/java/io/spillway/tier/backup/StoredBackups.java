@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader;
@@ -60,6 +61,11 @@ public record StoredBackups(List<Entry> all) {
         return new StoredBackups(found);
     }
 
+    /** How long deleted inline objects may stay in a chain's base, and then again in the replaced chain. */
+    public static Duration retention(Duration eraseWithin) {
+        return Duration.ofDays(Math.clamp(eraseWithin.toDays() / 3, DAYS, OLDEST_BASE.toDays()));
+    }
+
     Optional<Entry> newest() {
         return all.stream().findFirst();
     }
@@ -108,18 +114,24 @@ public record StoredBackups(List<Entry> all) {
     /**
      * The older backups, except the newest of each of the last {@value #DAYS} days with one, the end of the previous chain, and what
      * any that stays builds on.
+     *
+     * @param horizon a backup that was replaced before this goes even in a quiet bucket: it has the bytes of deleted inline objects
      */
-    List<ExactRef> replacedBy(BackupName newest) {
+    List<ExactRef> replacedBy(BackupName newest, Instant horizon) {
+        Optional<BackupName> oldest = all.stream().map(Entry::name)
+                .filter(name -> name.compareTo(newest) <= 0 && name.made().isBefore(horizon)).findFirst();
+        Predicate<BackupName> recent = name -> oldest.filter(last -> name.compareTo(last) < 0).isEmpty();
         Set<LocalDate> days = new HashSet<>(Set.of(newest.day()));
         Set<BackupName> needed = new TreeSet<>(newest.parent().stream().toList());
         BackupName base = newest.parent().flatMap(parent -> chain(parent).stream().findFirst()).map(Entry::name)
                 .orElse(newest);
         all.stream().map(Entry::name).filter(name -> name.compareTo(base) < 0 && !chain(name).isEmpty()).findFirst()
                 .filter(previous -> newest.parent().isPresent() || previous.parent().isPresent())
-                .ifPresent(needed::add);
+                .filter(recent).ifPresent(needed::add);
         List<ExactRef> replaced = new ArrayList<>();
         for (Entry entry : all) {
-            if (entry.name.compareTo(newest) >= 0 || days.size() < DAYS && days.add(entry.name.day())
+            if (entry.name.compareTo(newest) >= 0
+                    || recent.test(entry.name) && days.size() < DAYS && days.add(entry.name.day())
                     || needed.contains(entry.name)) {
                 needed.add(entry.name);
                 entry.name.parent().ifPresent(needed::add);

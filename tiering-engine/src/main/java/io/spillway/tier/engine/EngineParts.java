@@ -10,6 +10,7 @@ import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.audit.AuditPorts;
 import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.collect.PackRewrites;
 import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.evacuate.Evacuator;
@@ -32,6 +33,7 @@ import io.spillway.tier.recall.RequestedRecalls;
 import io.spillway.tier.release.Releaser;
 import io.spillway.tier.retention.RetentionKeeper;
 import io.spillway.tier.run.ExpiryBrakeAlarms;
+import io.spillway.tier.run.InlineHolds;
 import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.run.Spending;
@@ -82,7 +84,9 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, planned),
                 moves::limits, directory.texts(), node.turn()::isOurs, clock, tools.random());
         var backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
-                new BackupMaker.Place(node.cluster(), node.turn(), node.scratch(), ports.targets(), peers),
+                new InlineHolds(ports.policies(), ports.targets(), directory.levels(), peers, clock)::of,
+                new BackupMaker.Place(node.cluster(), node.turn(), node.scratch(), ports.targets(), peers,
+                        StoredBackups.retention(settings.audit().eraseWithin())),
                 new BackupMaker.Tools(alarms, directory.time(), failpoints));
         var retention = new RetentionKeeper(
                 new RetentionKeeper.Directory(directory.candidates(), directory.objects(), directory.backups(),

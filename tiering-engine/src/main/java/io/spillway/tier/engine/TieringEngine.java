@@ -1,5 +1,6 @@
 package io.spillway.tier.engine;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
+import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -33,6 +35,7 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.backup.BackupReport;
+import io.spillway.tier.backup.BackupsAfterMoves;
 import io.spillway.tier.backup.FullBackup;
 import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.pace.ClientsFirst;
@@ -99,6 +102,7 @@ public final class TieringEngine implements AutoCloseable {
                 PeriodicTask.of("tiering-restores", interval, onLeader(onRoot(this::checkRestores))),
                 PeriodicTask.of("tiering-groups", Duration.ofSeconds(1), engines::coordinate),
                 PeriodicTask.of("tiering-copies", interval, onLeader(parts.copies()::lookAgain)),
+                PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.EVERY, this::backUpMovedChunks),
                 PeriodicTask.of("tiering-retention", interval, onLeader(parts.retention()::look)));
         tasks.forEach(PeriodicTask::startNow);
         parts.jobs().start();
@@ -182,6 +186,17 @@ public final class TieringEngine implements AutoCloseable {
             parts.alarms().raise(subject, "are not up to date because of an internal error; the log has more: " + e);
             throw e;
         }
+    }
+
+    /** Renews the backups that repair, balancing or a conversion on this node has outdated. */
+    public void backUpMovedChunks() {
+        new BackupsAfterMoves(ports.directory().backups(), parts.backups(), ports.targets(), parts.breaker()).run();
+    }
+
+    /** Backs up accounts and settings to a target, without the buckets. */
+    public void backUpSettings(String target) throws ObjectStoreException, CloudException, IOException {
+        var _ = parts.backups().backUpNamespace(
+                ports.targets().find(target).orElseThrow(() -> new IOException("it cannot be opened now")));
     }
 
     /** Where the intents stand that the rules of a run's policy have brought about. */

@@ -197,6 +197,22 @@ public final class Restore {
                     (file, backup, made) -> rebuild.takeContainer(container, file, backup, made), unusable::add);
             if (taken.isEmpty()) {
                 notBrought.add(container);
+            } else {
+                fillInline(sources, cluster, container, taken.get(), rebuild);
+            }
+        }
+    }
+
+    /** A plain target's backup may leave out inline objects that an older one in an encrypted target has. */
+    private static void fillInline(BackupSources sources, ClusterId cluster, ContainerRef container, Found taken,
+            DirectoryRebuild rebuild) throws RestoreException, CloudException, IOException {
+        for (Opened other : sources.all()) {
+            if (!other.name().equals(taken.target().name()) && rebuild.lacksInline(container)) {
+                // What stays missing is reported object by object.
+                var _ = sources.first(
+                        sources.of(cluster, container).stream()
+                                .filter(found -> found.target().name().equals(other.name())).toList(),
+                        (file, _, _) -> rebuild.fillInline(container, file), _ -> {});
             }
         }
     }
@@ -211,8 +227,11 @@ public final class Restore {
                 .sorted(Comparator.comparingLong(each -> -sources.of(owner, each).getFirst().copy().name().millis()))
                 .toList()) {
             List<UnusableCopy> skipped = new ArrayList<>();
-            var _ = sources.first(sources.of(owner, container),
+            Optional<Found> offered = sources.first(sources.of(owner, container),
                     (file, backup, made) -> former.offerContainer(container, file, backup, made), skipped::add);
+            if (offered.isPresent()) {
+                fillInline(sources, owner, container, offered.get(), rebuild);
+            }
             skipped.stream().filter(copy -> !copy.shredded()).forEach(unusable::add);
         }
     }

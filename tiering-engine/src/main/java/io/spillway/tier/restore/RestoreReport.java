@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.tier.backup.BackupName;
 
 /**
  * What a restore has brought, and what it could not bring.
@@ -44,6 +46,11 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
      */
     public record Reach(Map<String, Owner> fenced, Map<String, String> unread, Map<String, ClusterId> lost,
             List<ClusterId> formerOwners) {}
+
+    /** When the copy of the namespace was made. */
+    public Optional<Instant> settingsAsOf() {
+        return namespace.map(CloudKey::new).flatMap(BackupName::of).map(BackupName::made);
+    }
 
     /** Whether everything that the backups speak of is there again. */
     public boolean complete() {

@@ -79,7 +79,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
         NavigableSet<Instant> taken = new TreeSet<>();
         inEach(target -> {
             List<StoredBackups.Entry> backups = backups(target);
-            if (backups.isEmpty() || taken.ceiling(backups.getFirst().name().made()) != null) {
+            if (backups.isEmpty()
+                    || (taken.ceiling(backups.getFirst().name().made()) != null && !files.lacksInline())) {
                 return;
             }
             var reader = new BackupReader(target, scratch,
@@ -93,6 +94,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
                     if (taken.ceiling(made) == null) {
                         files.take(file);
                         taken.add(made);
+                    } else {
+                        files.fillInline(file);
                     }
                 });
             } catch (RestoreException _) {

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.name.AccountName;
+
 /** The targets that this node has been given; the appliance implements it. */
 @FunctionalInterface
 public interface Targets {
@@ -21,6 +23,11 @@ public interface Targets {
     /** Empty if moves may begin. */
     default Optional<Rest> rest(String target) {
         return Optional.empty();
+    }
+
+    /** Whether an encrypted target receives backups of the account's buckets. */
+    default boolean encryptsBackupsOf(AccountName account) {
+        return false;
     }
 
     /** Those that are looked at from time to time. */

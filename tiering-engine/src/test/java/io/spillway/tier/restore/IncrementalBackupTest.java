@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.TargetIdentity;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.tier.backup.StoredBackups;
@@ -79,13 +80,15 @@ class IncrementalBackupTest extends RestoreScenario {
     }
 
     @Test
-    void anUnchangedBucketCostsNoRequest() throws Exception {
+    void anUnchangedBucketCostsNoRequestToACloud() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         try (TestNode node = TestNode.open(folder, TestNode.Setup.plain().withCloud(store -> (CloudStore) Proxy
                 .newProxyInstance(getClass().getClassLoader(), new Class<?>[]{CloudStore.class},
                         (_, method, arguments) -> {
                             requests.add(Arrays.toString(arguments));
-                            return method.invoke(store, arguments);
+                            return method.getName().equals("identity")
+                                    ? new TargetIdentity("s3", "", "bucket", store.identity().prefix())
+                                    : method.invoke(store, arguments);
                         })))) {
             node.createBucket();
             String bucket = node.bucket().ref().value();

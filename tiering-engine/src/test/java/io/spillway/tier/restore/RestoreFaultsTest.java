@@ -2,7 +2,6 @@ package io.spillway.tier.restore;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cloud.api.CloudException;
@@ -175,11 +174,10 @@ class RestoreFaultsTest extends RestoreScenario {
         }
         LostNode.of(folder, clock).restore();
         try (TestNode node = open()) {
-            for (String key : List.of("k", "small")) {
-                assertThat(location(node, key)).isInstanceOf(Location.Remote.class);
-                assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey(key), "test"))
-                        .isEqualTo(RecallRequests.Answer.PLANNED);
-            }
+            assertThat(location(node, "small")).as("inline, so in the backup").isInstanceOf(Location.Both.class);
+            assertThat(location(node, "k")).isInstanceOf(Location.Remote.class);
+            assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "test"))
+                    .isEqualTo(RecallRequests.Answer.PLANNED);
             assertThat(node.engine().recall(node.bucket().ref(), new ObjectKey("gone"), "test"))
                     .isEqualTo(RecallRequests.Answer.LOST);
             assertThat(node.settle(now())).isTrue();

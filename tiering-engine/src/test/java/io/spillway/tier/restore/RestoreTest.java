@@ -73,7 +73,7 @@ class RestoreTest extends RestoreScenario {
         assertThat(report.rebuilt().containers()).singleElement()
                 .extracting(Rebuilt.Container::name, Rebuilt.Container::objects).containsExactly(TestNode.BUCKET, 7L);
         assertThat(lost.lost()).extracting(object -> object.key().value(), LostObject::size)
-                .containsExactly(tuple("here", 150_000L), tuple("small", 3_000L));
+                .containsExactly(tuple("here", 150_000L));
         assertThat(report.rebuilt().totals().abortedUploads()).isOne();
         assertThat(report.rebuilt().lostVolumes()).hasSize(1);
 
@@ -83,7 +83,6 @@ class RestoreTest extends RestoreScenario {
             TargetOwnership.of(node.cloud()).confirm(report.owner());
             // What was in both places is in the target alone, and says so.
             before.computeIfPresent("both", (_, stat) -> cold(stat));
-            before.computeIfPresent("both/small", (_, stat) -> cold(stat));
             assertThat(stats(node, "gone/a", "gone/parts", "both", "both/small", "here", "small", "empty"))
                     .isEqualTo(before);
             assertThat(usage(node)).isEqualTo(usage);
@@ -128,8 +127,7 @@ class RestoreTest extends RestoreScenario {
                 .hasSize(PART + 70_000);
         assertThat(node.read("both")).isEqualTo(bytes(4, 200_000));
         assertThat(node.read("both/small")).isEqualTo(bytes(10, 4_000));
-        assertThatThrownBy(() -> node.read("small")).as("no object's bytes are in a backup")
-                .isInstanceOf(ObjectStoreException.Damaged.class).hasMessageContaining("restored");
+        assertThat(node.read("small")).isEqualTo(bytes(9, 3_000));
         assertThat(node.read("empty")).isEmpty();
         assertThatThrownBy(() -> node.read("here")).isInstanceOf(ObjectStoreException.Damaged.class)
                 .hasMessageContaining("lost").hasMessageContaining("restored");

@@ -76,6 +76,22 @@ class SalvageTest extends RestoreScenario {
     }
 
     @Test
+    void anUntieredInlineObjectComesFromTheBackup() throws Exception {
+        Path file;
+        try (TestNode node = open()) {
+            node.createBucket();
+            node.put("inline", bytes(4, 10));
+            node.engine().backUp("cold", _ -> {});
+            file = file(node);
+        }
+        Files.writeString(file, "no database");
+        try (TestNode node = open()) {
+            assertThat(salvage(node).counts()).isEqualTo(Map.of(Result.RESTORED, 1L));
+            assertThat(node.read(salvaged("inline"))).isEqualTo(bytes(4, 10));
+        }
+    }
+
+    @Test
     void backupPacksAndChunksAddUpAndADiscardLeavesNothing() throws Exception {
         Path file;
         Map<String, ObjectStat> before;

@@ -48,7 +48,7 @@ public final class BackupSchedule {
         return texts.find(LAST + target).map(Instant::parse);
     }
 
-    private Instant seen(String target) {
+    synchronized Instant seen(String target) {
         return texts.find(SEEN + target).map(Instant::parse).orElseGet(() -> seen.computeIfAbsent(target, _ -> {
             keep(SEEN + target, now());
             return now();

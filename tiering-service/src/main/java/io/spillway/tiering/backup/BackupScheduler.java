@@ -1,5 +1,6 @@
 package io.spillway.tiering.backup;
 
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,7 +14,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.schedule.PeriodicTask;
@@ -43,6 +47,11 @@ public final class BackupScheduler implements AutoCloseable {
     private final TieringEngine engine;
     private final TargetRecords targets;
     private final BackupSchedule schedule;
+    private final RestoreCheck check;
+    private final Stamps atStart;
+    private final Supplier<Object> settingsStamp;
+    /** What each target is known to have. */
+    private final Map<String, Stamps> sent = new ConcurrentHashMap<>();
     private final Clock clock;
     private final PeriodicTask timer = PeriodicTask.of("backup-schedule", LOOK, this::runDue);
     /** By target, as many as there are. */
@@ -54,7 +63,14 @@ public final class BackupScheduler implements AutoCloseable {
         }
     };
 
-    public BackupScheduler(TieringEngine engine, TargetRecords targets, BackupSchedule schedule, Clock clock) {
+    private record Stamps(Object settings, Object keys) {}
+
+    /** @param settingsStamp changes with accounts, keys and policies */
+    public BackupScheduler(TieringEngine engine, TargetRecords targets, BackupSchedule schedule, RestoreCheck check,
+            Supplier<Object> settingsStamp, Clock clock) {
+        this.check = check;
+        this.settingsStamp = settingsStamp;
+        this.atStart = stamps();
         this.engine = engine;
         this.targets = targets;
         this.schedule = schedule;
@@ -99,14 +115,50 @@ public final class BackupScheduler implements AutoCloseable {
     }
 
     /** Begins the backups that are due now, where none is under way. */
-    private void runDue() {
-        for (TargetRecord target : targets.list()) {
-            if (engine.isOurTurn() && !TargetRequest.isReadOnly(target.settings())
-                    && schedule.isDue(target.name())) {
-                boolean _ = line(target.name()).add(1, () -> run(
-                        new BackupRun(UUID.randomUUID().toString(), target.name(), BackupRun.Running.BEGUN)));
+    public void runDue() {
+        List<String> ours = targets.list().stream()
+                .filter(target -> engine.isOurTurn() && !TargetRequest.isReadOnly(target.settings()))
+                .map(TargetRecord::name).toList();
+        check.forgetAllBut(ours);
+        for (String target : ours) {
+            if (schedule.isDue(target)) {
+                boolean _ = line(target).add(1,
+                        () -> run(new BackupRun(UUID.randomUUID().toString(), target, BackupRun.Running.BEGUN)));
+            } else if (!stamps().equals(sent.getOrDefault(target, atStart))) {
+                boolean _ = line(target).add(1, () -> sendSettings(target));
             }
         }
+    }
+
+    private Stamps stamps() {
+        return new Stamps(settingsStamp.get(), check.keyStamp());
+    }
+
+    /** A restore must not bring back a key that was revoked hours ago. */
+    private void sendSettings(String target) {
+        Stamps now = stamps();
+        Stamps before = sent.getOrDefault(target, atStart);
+        try {
+            if (!before.keys().equals(now.keys())) {
+                check.repairKeys(target);
+            }
+            engine.backUpSettings(target);
+            sent.put(target, now);
+        } catch (CloudException | IOException | ObjectStoreException e) {
+            // A failing target has its own alarm.
+            LOG.debug("changed settings were not backed up to target {}; retrying in a minute: {}", target,
+                    e.getMessage());
+        }
+    }
+
+    /** When a target last held all that a restore needs; empty if it has never passed that check. */
+    public Optional<Instant> lastCheck(String target) {
+        return check.passed(target);
+    }
+
+    /** How long ago that was; without a success, how long the target is known. */
+    public Duration checkAge(String target) {
+        return Duration.between(lastCheck(target).orElseGet(() -> schedule.seen(target)), clock.instant());
     }
 
     /** When a target had its last backup, and has its next one. */
@@ -151,11 +203,15 @@ public final class BackupScheduler implements AutoCloseable {
 
     private void run(BackupRun begun) {
         Instant now = clock.instant();
+        Stamps stamps = stamps();
         boolean complete = false;
         try {
             Optional<BackupReport> report = engine.backUp(begun.target(), soFar -> note(begun.with(
                     new BackupRun.Running(soFar.sent(), soFar.unchanged(), soFar.bytes()))));
             complete = report.filter(BackupReport::complete).isPresent();
+            if (complete && check.run(begun.target(), now)) {
+                sent.put(begun.target(), stamps);
+            }
             note(begun.with(report.<BackupRun.State>map(BackupRun.Done::new)
                     .orElseGet(() -> new BackupRun.Failed("target " + begun.target() + " cannot be opened now"))));
         } catch (RuntimeException e) {

@@ -235,6 +235,10 @@ public final class AccountKeys {
         return recovery.isEmpty() && !keys.isEmpty() && keys.values().stream().allMatch(Kept::isSse);
     }
 
+    public boolean hasCopiesInTargets() {
+        return wrapping().isPresent();
+    }
+
     /** The pair that copies in targets are wrapped for; empty if there is nothing to copy, or the recovery file is lost. */
     Optional<Recovery> wrapping() {
         return dependsOnMasterKey() || keys.isEmpty() && !destroyed.isEmpty()
@@ -435,8 +439,10 @@ public final class AccountKeys {
         return !keys.containsKey(id) && !destroyed.contains(id) && !destroyedElsewhere.contains(id);
     }
 
-    boolean isDestroyedAtEitherSite(String id) {
-        return destroyed.contains(id) || (destroyedElsewhere.contains(id) && !keys.containsKey(id));
+    /** Also the IDs of destroyed keys that only the other site had, whose copies may be in a target that it has owned. */
+    public Set<String> destroyedAtEitherSite() {
+        return Stream.concat(destroyed.stream(), destroyedElsewhere.stream().filter(id -> !keys.containsKey(id)))
+                .collect(Collectors.toSet());
     }
 
     Optional<EncryptionKey> find(String id) {

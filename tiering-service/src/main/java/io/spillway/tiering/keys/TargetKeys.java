@@ -180,9 +180,10 @@ public final class TargetKeys implements EncryptionKeys {
                 remove(copy);
             }
         }
+        Set<String> gone = keys.destroyedAtEitherSite();
         for (ExactRef copy : ofFormerOwners()) {
             String id = WrappedKey.id(copy.key());
-            if (keys.isDestroyedAtEitherSite(id) || (recovery.get().confirmed().isPresent() && keys.find(id).isPresent()
+            if (gone.contains(id) || (recovery.get().confirmed().isPresent() && keys.find(id).isPresent()
                     && keys.isForRetiredKey(copy.key().value()))) {
                 remove(copy);
             }

@@ -28,6 +28,7 @@ import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cloud.api.pair.PairedCloudStore;
 import io.spillway.cloud.api.pair.PairedReader;
 import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -204,6 +205,15 @@ public final class OpenTargets implements Targets, AutoCloseable {
             records.put(new TargetRecord(record.name(), record.kind(), record.fingerprint(), record.ownerEpoch(),
                     settings, record.credentials()));
         }
+    }
+
+    @Override
+    public boolean encryptsBackupsOf(AccountName account) {
+        return records.list().stream()
+                .filter(record -> TargetRequest.encryption(record.settings()) == Encryption.ON
+                        && !TargetRequest.isReadOnly(record.settings()))
+                .map(record -> NamespaceName.of(record.name()))
+                .anyMatch(owner -> owner.isDefault() || owner.contains(account));
     }
 
     /** Whether the bytes of any target are encrypted from now on. */

@@ -40,6 +40,7 @@ import io.spillway.cluster.directory.container.BackupIncrement;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.ContainerRefit;
+import io.spillway.cluster.directory.container.InlineBodies;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.rebuild.SalvageCatalog;
@@ -114,7 +115,21 @@ record SalvageRun(DirectoryEngine directory, LocalNode node, ContainerEntry lost
             @Override
             public void take(Path full) throws UnusableCopyException, IOException {
                 ContainerRefit.Facts _ = ContainerRefit.check(full, lost.ref());
+                if (Files.exists(file)) {
+                    InlineBodies.fill(full, file);
+                }
                 Files.move(full, file, StandardCopyOption.REPLACE_EXISTING);
+            }
+
+            @Override
+            public boolean lacksInline() {
+                return InlineBodies.areMissing(file);
+            }
+
+            @Override
+            public void fillInline(Path full) throws UnusableCopyException {
+                ContainerRefit.Facts _ = ContainerRefit.check(full, lost.ref());
+                InlineBodies.fill(file, full);
             }
         }));
         if (!Files.exists(file)) {

@@ -176,6 +176,9 @@ final class ChunkRepairer {
                 .toList();
         long taken = ((Outcome.Moved) directory.propose(new TakeCopies(container, exchanges, note)).applied())
                 .versions();
+        if (taken > 0) {
+            directory.backups().outdatedByMoves().add(container);
+        }
         job.count(Repair.MADE, taken == written.size() ? fresh(written).size() : taken);
         if (taken < written.size()) {
             // Some were deleted or moved meanwhile.

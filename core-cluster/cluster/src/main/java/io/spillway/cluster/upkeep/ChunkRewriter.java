@@ -61,9 +61,13 @@ final class ChunkRewriter implements FragmentReader.Access {
                 rest.add(to);
             }
         }
-        if (!rest.isEmpty() && !rebuild(rest).equals(rest)) {
-            throw new ChunkException.CorruptChunk(rest.getFirst().volume(), rest.getFirst().chunk(),
-                    "the rebuilt parity differs from the original");
+        List<ChunkReplica> rebuilt = rest.isEmpty() ? rest : rebuild(rest);
+        for (int i = 0; i < rest.size(); i++) {
+            // A restore does not know the checksums of a parity fragment that was written after its backup, and lost.
+            if (!rebuilt.get(i).equals(rest.get(i)) && !rest.get(i).fragment().orElseThrow().checksums().isEmpty()) {
+                throw new ChunkException.CorruptChunk(rest.get(i).volume(), rest.get(i).chunk(),
+                        "the rebuilt parity differs from the original");
+            }
         }
         if (plan.fresh().isEmpty() && goal.copies().replicas().stream().anyMatch(
                 copy -> !plan.files().contains(copy) && (conscience.isGood(copy) || conscience.mayReturn(copy)))) {
@@ -72,7 +76,7 @@ final class ChunkRewriter implements FragmentReader.Access {
                 verify(staying);
             }
         }
-        return plan.files();
+        return plan.files().stream().map(file -> rest.contains(file) ? rebuilt.get(rest.indexOf(file)) : file).toList();
     }
 
     private void verify(ChunkReplica copy) throws ChunkException, InterruptedException {

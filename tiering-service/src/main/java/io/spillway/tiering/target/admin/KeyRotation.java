@@ -82,9 +82,20 @@ public final class KeyRotation {
      */
     public synchronized Optional<Changed<PublicHalf>> confirm(PublicHalf half) throws IOException {
         return keys.confirm(half)
-                ? Optional.of(new Changed<>(half, everywhere(TargetKeys::bringAll,
+                ? Optional.of(new Changed<>(half, everywhere(KeyRotation::retireFormerKey,
                         "target %s may still have keys for a former recovery key: %s")))
                 : Optional.empty();
+    }
+
+    private static void retireFormerKey(TargetKeys target) throws CloudException, IOException {
+        target.bringAll();
+        for (ClusterId owner : target.formerOwnersWithout(Set.of())) {
+            if (target.needsAnotherRecoveryKey(owner)) {
+                throw new IOException(
+                        "keep that key, since nothing else opens the unreplicated buckets of the former owner "
+                                + owner);
+            }
+        }
     }
 
     /** Puts another master key in place of the one of now, which then opens nothing here any more. */

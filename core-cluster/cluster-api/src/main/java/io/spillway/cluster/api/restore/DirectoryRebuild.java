@@ -34,6 +34,12 @@ public interface DirectoryRebuild {
     void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException;
 
+    /** Whether a container's copy was taken, and leaves out the bytes of inline objects. */
+    boolean lacksInline(ContainerRef container);
+
+    /** Takes those bytes from another copy of the container, as far as it has them. */
+    void fillInline(ContainerRef container, Path copy) throws UnusableCopyException, IOException;
+
     /** Begins on the backups of a cluster that owned a target before. Call it after all own copies, for the latest owner first. */
     FormerOwner formerOwner(ClusterId cluster);
 

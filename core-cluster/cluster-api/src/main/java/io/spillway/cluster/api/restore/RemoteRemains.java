@@ -42,6 +42,12 @@ public interface RemoteRemains {
 
         /** Verifies a backup and moves it away, in the place of any that it has taken before. */
         void take(Path full) throws UnusableCopyException, IOException;
+
+        /** Whether the backup that was taken leaves out the bytes of inline objects. */
+        boolean lacksInline();
+
+        /** Takes those bytes from an older backup, as far as it has them. */
+        void fillInline(Path full) throws UnusableCopyException;
     }
 
     /** Hands over backups, the newest usable one of all targets last. Returns when that was made. */

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -32,7 +34,35 @@ public interface ContainerBackups {
      *
      * @param since a recorded mark; the copy then has only the changes since, if they are still known
      */
-    Copy copyTo(ContainerRef container, Path file, Optional<Long> since) throws ObjectStoreException, IOException;
+    Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
+            throws ObjectStoreException, IOException;
+
+    /** Which inline objects have their bytes in a backup. */
+    sealed interface InlineObjects {
+        record None() implements InlineObjects {}
+
+        record All() implements InlineObjects {}
+
+        /**
+         * All but those that a policy holds, and parts of unfinished uploads.
+         *
+         * @param rules changes whenever the holds do
+         * @param held asked with a version, and whether it is current
+         */
+        record Unheld(String rules, BiPredicate<Candidates.Candidate, Boolean> held) implements InlineObjects {}
+
+        /** As {@link Chain#inline} records it. */
+        default Optional<String> label() {
+            return switch (this) {
+                case None _ -> Optional.empty();
+                case All _ -> Optional.of("all");
+                case Unheld(String rules, var _) -> Optional.of("unless held by " + rules);
+            };
+        }
+    }
+
+    /** The containers whose chunks this node has moved since their backups. Callers add and remove; thread-safe. */
+    Set<ContainerRef> outdatedByMoves();
 
     /** @param mark lets a later backup build on this one; empty if changes are not tracked */
     record Copy(long sequence, Optional<Long> mark, boolean incremental) {}
@@ -42,8 +72,9 @@ public interface ContainerBackups {
      *
      * @param marks of each, oldest first; none if the next backup has to be full
      * @param key identifies the encryption key that was in force; empty if encryption was off
+     * @param inline which inline objects it holds; from format level 25 on
      */
-    record Chain(List<Long> marks, Optional<String> key) {
+    record Chain(List<Long> marks, Optional<String> key, Optional<String> inline) {
         public Chain {
             marks = List.copyOf(marks);
         }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
@@ -29,14 +30,15 @@ public final class BackupIncrement {
      *
      * @return false if the journal does not cover the mark; the file is useless then
      */
-    public static boolean write(ContainerFile container, long mark, Path increment, long maxBytes) {
+    public static boolean write(ContainerFile container, long mark, Path increment, long maxBytes,
+            InlineObjects inline) {
         LoggedFile file = container.logged();
         Optional<Long> start = file.read(database -> BackupJournal.lastBefore(database, mark));
         if (start.isEmpty()) {
             return false;
         }
         try (Database reader = file.connect()) {
-            List<Table> tables = ContainerCopy.tables(reader);
+            List<Table> tables = ContainerCopy.tables(reader, inline);
             OnlineCopy.attach(reader, increment, maxBytes);
             reader.execute(
                     "CREATE TABLE copy.changed (%1$s, PRIMARY KEY (%1$s)) WITHOUT ROWID".formatted(Table.KEY_LIST));
@@ -45,6 +47,10 @@ public final class BackupIncrement {
             for (long next = start.get(); progress == Progress.MORE; next += STEP) {
                 long after = next;
                 progress = file.step(reader, _ -> true, _ -> copyPage(reader, tables, after));
+            }
+            if (inline instanceof InlineObjects.Unheld) {
+                // Holds are evaluated on the increment, by queries that join several tables.
+                tables.forEach(table -> define(reader, table));
             }
             return progress == Progress.DONE;
         }
@@ -72,10 +78,14 @@ public final class BackupIncrement {
                 after + STEP);
         reader.update("INSERT OR IGNORE INTO copy.changed SELECT * FROM page");
         for (Table table : listed(reader, tables, "page")) {
-            reader.execute(table.definition().replaceFirst("TABLE ", "TABLE IF NOT EXISTS copy."));
+            define(reader, table);
             table.refresh(reader, "page");
         }
         return BackupJournal.last(reader) > after + STEP ? Progress.MORE : Progress.DONE;
+    }
+
+    private static void define(Database reader, Table table) {
+        reader.execute(table.definition().replaceFirst("TABLE ", "TABLE IF NOT EXISTS copy."));
     }
 
     private static List<Table> listed(Database file, List<Table> tables, String keyList) {

@@ -6,24 +6,29 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.OnlineCopy;
 import io.spillway.cluster.directory.sqlite.Table;
 
-/** What a backup holds of a container's file. Inline objects are empty in it: only a rule moves an object's bytes to a target. */
+/** What a backup holds of a container's file. Inline objects that it leaves out are empty in it. */
 final class ContainerCopy implements OnlineCopy.Content {
     /** A restored node has no callers that retry, and no followers. It rebuilds the reverse directory, and starts with a full backup. */
     private static final Set<String> LEFT_EMPTY = Set.of("operation", "token", "change", "held", "holding", "journal");
-    private static final ContainerCopy CONTENT = new ContainerCopy();
+    private final InlineObjects inline;
 
-    private ContainerCopy() {}
+    private ContainerCopy(InlineObjects inline) {
+        this.inline = inline;
+    }
 
     @Override
     public Optional<Table> rowsOf(Table table) {
         return LEFT_EMPTY.contains(table.name())
                 ? Optional.empty()
-                : Optional.of(table.name().equals("body") ? table.selecting("id, zeroblob(0)") : table);
+                : Optional.of(table.name().equals("body") && inline instanceof InlineObjects.None
+                        ? table.selecting("id, zeroblob(0)")
+                        : table);
     }
 
     @Override
@@ -32,12 +37,16 @@ final class ContainerCopy implements OnlineCopy.Content {
     }
 
     static List<Table> tables(Database file) {
-        return Table.allOf(file).stream().flatMap(table -> CONTENT.rowsOf(table).stream()).toList();
+        return tables(file, new InlineObjects.All());
+    }
+
+    static List<Table> tables(Database file, InlineObjects inline) {
+        return Table.allOf(file).stream().flatMap(table -> new ContainerCopy(inline).rowsOf(table).stream()).toList();
     }
 
     /** Writes a consistent copy, synced. Writers and readers of the file go on. */
-    static void write(LoggedFile file, Path copy, long most) {
-        OnlineCopy.write(file, copy, CONTENT, most, () -> true);
+    static void write(LoggedFile file, Path copy, long most, InlineObjects inline) {
+        OnlineCopy.write(file, copy, new ContainerCopy(inline), most, () -> true);
         try (Database written = Database.open(copy, ContainerSchema.FORMAT)) {
             if (ContainerSchema.FORMAT.levelOf(written).isAtLeast(FormatLevel.V24)) {
                 written.execute(HeldTable.NEEDS_FILL.formatted("main"));

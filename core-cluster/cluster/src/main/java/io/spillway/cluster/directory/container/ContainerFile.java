@@ -15,6 +15,7 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.CorrectUsage;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
@@ -219,8 +220,8 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
      *
      * @param most bytes that it may take; one that needs more ends as if the disk were full
      */
-    public void copyTo(Path copy, long most) {
-        ContainerCopy.write(file, copy, most);
+    public void copyTo(Path copy, long most, InlineObjects inline) {
+        ContainerCopy.write(file, copy, most, inline);
     }
 
     /** The last change that a closed file holds. */

@@ -417,6 +417,12 @@ final class MetachunkTable {
         return new Outcome.Moved(taken);
     }
 
+    static void relink(Transaction tx, Copies metachunk, List<ChunkReplica> files) {
+        rows(tx.file(), HEX.parseHex(metachunk.owner()), metachunk.index())
+                .forEach(row -> row.at(encode(files), row.remote, row.body).replace(tx, row));
+        Backups.outdate(tx.header());
+    }
+
     static void setLocal(Transaction tx, byte[] owner, int index, List<ChunkReplica> replicas, byte[] write) {
         for (Stored row : rows(tx.file(), owner, index)) {
             deleteBody(tx, row);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -13,6 +14,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
 import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.NamespaceBackups;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -23,6 +25,7 @@ import io.spillway.cluster.directory.container.BackupIncrement;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.ContainerRefit;
+import io.spillway.cluster.directory.container.InlineBodies;
 import io.spillway.cluster.directory.namespace.NamespaceExtract;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
@@ -47,28 +50,37 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
 
     @Override
     public long copyTo(ContainerRef container, Path file) throws ObjectStoreException, IOException {
-        return write(container, file, Optional.empty()).sequence();
+        return write(container, file, Optional.empty(), new InlineObjects.None()).sequence();
     }
 
     @Override
-    public Copy copyTo(ContainerRef container, Path file, Optional<Long> since)
+    public Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
             throws ObjectStoreException, IOException {
         if (since.isEmpty() && router.level().isAtLeast(FormatLevel.V24)
                 && router.read(container, ContainerReads::copyBytes) > INCREMENTAL_FROM) {
             Outcome.Applied _ = router.propose(new ContainerCommand.StartJournal(container)).applied();
         }
-        return write(container, file, since);
+        return write(container, file, since, inline);
+    }
+
+    @Override
+    public Set<ContainerRef> outdatedByMoves() {
+        return router.outdatedByMoves();
     }
 
     private enum Kind {
         FULL, BASE, INCREMENT
     }
 
-    private Copy write(ContainerRef container, Path file, Optional<Long> since)
+    private Copy write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
             throws ObjectStoreException, IOException {
         refuseExisting(file);
-        long needed = since.isPresent() ? 0 : router.read(container, ContainerReads::copyBytes);
-        long room = DirectoryRoom.forCopy(router.settings(), file);
+        // The estimate goes by the last backup, which says nothing of a copy without the inline objects that it had.
+        long needed = since.isPresent()
+                || (inline instanceof InlineObjects.None && router.level().isAtLeast(FormatLevel.V25))
+                        ? 0
+                        : router.read(container, ContainerReads::copyBytes);
+        long room = DirectoryRoom.forCopy(router.settings(), file) / (inline instanceof InlineObjects.Unheld ? 2 : 1);
         if (needed > room) {
             throw noRoom(needed, room, file);
         }
@@ -76,10 +88,10 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
         try {
             kind = router.use(container, open -> {
                 boolean tracked = BackupIncrement.isTracked(open);
-                if (tracked && since.isPresent() && BackupIncrement.write(open, since.get(), file, room)) {
+                if (tracked && since.isPresent() && BackupIncrement.write(open, since.get(), file, room, inline)) {
                     return Kind.INCREMENT;
                 }
-                open.copyTo(file, room);
+                open.copyTo(file, room, inline);
                 return tracked ? Kind.BASE : Kind.FULL;
             });
         } catch (ObjectStoreException.Unavailable | VolumeFailedException e) {
@@ -93,7 +105,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
             }
             throw e;
         }
-        return checked(container, file, kind);
+        return checked(container, file, kind, inline);
     }
 
     private static ObjectStoreException noRoom(long needed, long room, Path file) {
@@ -103,8 +115,12 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
                         .formatted(needed, room, file.getParent()));
     }
 
-    private static Copy checked(ContainerRef container, Path copy, Kind kind) throws ObjectStoreException, IOException {
+    private static Copy checked(ContainerRef container, Path copy, Kind kind, InlineObjects inline)
+            throws ObjectStoreException, IOException {
         try {
+            if (inline instanceof InlineObjects.Unheld rule) {
+                InlineBodies.withhold(copy, rule);
+            }
             if (kind == Kind.INCREMENT) {
                 BackupIncrement.verify(copy);
             } else {

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -44,6 +46,7 @@ final class DirectoryRouter {
     private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(30);
 
     private final HostedGroups hosted;
+    private final Set<ContainerRef> outdatedByMoves = ConcurrentHashMap.newKeySet();
     private final RootView root;
     private final DirectorySettings settings;
     private final Clock clock;
@@ -301,5 +304,9 @@ final class DirectoryRouter {
                         failure);
             }
         }
+    }
+
+    Set<ContainerRef> outdatedByMoves() {
+        return outdatedByMoves;
     }
 }

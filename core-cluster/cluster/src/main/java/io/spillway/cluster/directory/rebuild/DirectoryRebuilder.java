@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +32,14 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.container.BackupIncrement;
+import io.spillway.cluster.directory.container.ChunkRelink;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerRefit;
 import io.spillway.cluster.directory.container.ContainerRefit.Facts;
 import io.spillway.cluster.directory.container.ContainerRefit.Manner;
 import io.spillway.cluster.directory.container.ContainerRefit.Refitted;
 import io.spillway.cluster.directory.container.ContainerSurvey;
+import io.spillway.cluster.directory.container.InlineBodies;
 import io.spillway.cluster.directory.container.VolumesAtHand;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
@@ -59,6 +62,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     private final Map<ContainerRef, Facts> facts = new LinkedHashMap<>();
     private final Map<ContainerRef, Backup> backups = new LinkedHashMap<>();
     private final Inheritance inheritance;
+    private Optional<ChunkRelink.Locator> locator = Optional.empty();
 
     private record Backup(RemoteObject object, Instant made) {}
 
@@ -126,6 +130,11 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         return rebuilder;
     }
 
+    /** Has the rebuild look for chunk files that are no longer where a backup says. */
+    public void relinkWith(ChunkRelink.Locator chunks) {
+        locator = Optional.of(chunks).filter(_ -> !settings.volumes().isEmpty());
+    }
+
     static void remove(Path folder) throws IOException {
         if (Files.exists(folder)) {
             for (Path path : walk(folder).reversed()) {
@@ -167,6 +176,17 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     public void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
             throws UnusableCopyException, IOException {
         take(check(container, copy, backup), copy, backup, made);
+    }
+
+    @Override
+    public boolean lacksInline(ContainerRef container) {
+        return facts.containsKey(container) && InlineBodies.areMissing(files.pathOf(container));
+    }
+
+    @Override
+    public void fillInline(ContainerRef container, Path copy) throws UnusableCopyException {
+        Facts _ = ContainerRefit.check(copy, container);
+        InlineBodies.fill(files.pathOf(container), copy);
     }
 
     @Override
@@ -242,9 +262,14 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             findings.addAll(names.findings());
             namespace.forgetUsage();
             facts.values().forEach(file -> namespace.raise(file.level()));
+            Instant oldest = backups.values().stream().map(Backup::made).filter(now::isAfter)
+                    .min(Comparator.naturalOrder()).orElse(Instant.EPOCH);
             for (Facts file : facts.values()) {
                 Optional<ContainerRefit.Fate> fate = Optional.ofNullable(names.fates().get(file.ref()));
                 if (fate.isPresent()) {
+                    if (locator.isPresent()) {
+                        ChunkRelink.apply(files.pathOf(file.ref()), locator.get(), oldest);
+                    }
                     bring(file, fate.get(), manner, namespace, index, tally);
                 } else {
                     Database.deleteWithCompanions(files.pathOf(file.ref()));

@@ -11,6 +11,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.ContainerCommand.CreateFile;
 import io.spillway.cluster.directory.raft.LogPosition;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class ContainerCopyTest {
         ContainerFile.create(path, new CreateFile(REF, new AccountName("default"), new ContainerName("bucket"),
                 new ClusterId(new UUID(0, 1))), new LogPosition(1, 0), 0);
         try (ContainerFile file = ContainerFile.open(path, REF)) {
-            file.copyTo(copy, Long.MAX_VALUE);
+            file.copyTo(copy, Long.MAX_VALUE, new InlineObjects.None());
         }
         assertThat(folder.resolve("copy.db-journal")).doesNotExist();
         assertThat(ContainerRefit.check(copy, REF).name()).isEqualTo(new ContainerName("bucket"));

@@ -44,6 +44,7 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.ContainerCommand;
@@ -117,7 +118,7 @@ class ContainerModelTest {
             }
         }
         Path copy = folder.resolve("copy.db");
-        file.copyTo(copy, Long.MAX_VALUE);
+        file.copyTo(copy, Long.MAX_VALUE, new InlineObjects.None());
         file.close();
         assertThat(dump(copy)).as("seed %d: a copy holds all rows but answers, and no inline bytes", seed)
                 .isEqualTo(dump(path, "zeroblob(0)").stream()
@@ -144,17 +145,18 @@ class ContainerModelTest {
         file.apply(first.position, Stream.concat(first.operations.stream(), Stream.of(new Operation(
                 new OperationId("f".repeat(32)), Instant.EPOCH, new ContainerCommand.StartJournal(REF))
                 .at(FormatLevel.V24))).toList());
-        file.copyTo(merged, Long.MAX_VALUE);
+        file.copyTo(merged, Long.MAX_VALUE, new InlineObjects.None());
         for (int from = ENTRIES / 2; from < ENTRIES; from += ENTRIES / 4) {
             log.subList(from, Math.min(ENTRIES, from + ENTRIES / 4)).forEach(applyTo(file));
             Path replica = folder.resolve("replica-" + from);
             file.logged().copyTo(replica, () -> true);
             file.close();
             file = ContainerFile.open(replica, REF);
-            assertThat(BackupIncrement.write(file, BackupIncrement.markOf(merged), next, Long.MAX_VALUE)).isTrue();
+            assertThat(BackupIncrement.write(file, BackupIncrement.markOf(merged), next, Long.MAX_VALUE,
+                    new InlineObjects.None())).isTrue();
             BackupIncrement.apply(merged, next);
         }
-        file.copyTo(next, Long.MAX_VALUE);
+        file.copyTo(next, Long.MAX_VALUE, new InlineObjects.None());
         assertUnusedJournalStops(file, log.getLast().position, BackupIncrement.markOf(merged));
         file.close();
         assertThat(dump(merged)).isEqualTo(dump(next));
@@ -170,7 +172,9 @@ class ContainerModelTest {
                             .at(FormatLevel.V24)));
             assertThat(BackupIncrement.isTracked(file)).as("stopped, then started again").isEqualTo(i == 2);
         }
-        assertThat(BackupIncrement.write(file, mark, folder.resolve("stale.db"), Long.MAX_VALUE)).isFalse();
+        assertThat(
+                BackupIncrement.write(file, mark, folder.resolve("stale.db"), Long.MAX_VALUE, new InlineObjects.None()))
+                .isFalse();
     }
 
     private static Consumer<Entry> applyTo(ContainerFile file) {

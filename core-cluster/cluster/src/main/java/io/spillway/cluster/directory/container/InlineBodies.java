@@ -1,0 +1,82 @@
+package io.spillway.cluster.directory.container;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiFunction;
+
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/** Edits the bytes of inline objects in a backup that nobody else has open. */
+public final class InlineBodies {
+    private static final int PAGE = 500;
+    private static final byte[] FIRST = new byte[0];
+
+    private InlineBodies() {}
+
+    /** Empties every body that does not belong to a version which is free to leave. Needs room for a second file. */
+    public static void withhold(Path backup, InlineObjects.Unheld rule) throws IOException {
+        Path clean = backup.resolveSibling(backup.getFileName() + ".clean");
+        Database.deleteWithCompanions(clean);
+        try {
+            try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
+                if (Header.load(file).lastBody == 0) {
+                    return;
+                }
+                file.execute("PRAGMA journal_mode=OFF; CREATE TABLE free (id INTEGER PRIMARY KEY)");
+                file.update("BEGIN");
+                // An increment has no index that would order former versions by their IDs.
+                file.execute("CREATE UNIQUE INDEX IF NOT EXISTS former_version ON former (version)");
+                noteFree(file, rule, (key, id) -> VersionTable.behind(file, key, id, PAGE));
+                noteFree(file, rule, (_, id) -> FormerTable.behind(file, id, PAGE));
+                noteFree(file, rule, (_, id) -> ExpiredTable.behind(file, id, PAGE));
+                file.execute("UPDATE body SET bytes=x'' WHERE id NOT IN free; DROP TABLE free");
+                file.update("COMMIT");
+                // The former bytes would stay readable in unused parts of pages.
+                file.update("VACUUM INTO ?", clean.toString());
+            }
+            Database.deleteWithCompanions(backup);
+            Files.move(clean, backup);
+        } finally {
+            Database.deleteWithCompanions(clean);
+        }
+    }
+
+    private static void noteFree(Database file, InlineObjects.Unheld rule,
+            BiFunction<byte[], byte[], List<VersionRow>> after) {
+        for (List<VersionRow> page = after.apply(FIRST, FIRST); !page.isEmpty(); page = after
+                .apply(page.getLast().utf8(), page.getLast().raw())) {
+            for (VersionRow version : page) {
+                List<Long> bodies = file.all("SELECT b.id FROM metachunk m JOIN body b ON b.id=m.body WHERE m.owner=?",
+                        row -> row.number(1), version.raw());
+                if (!bodies.isEmpty()
+                        && !rule.held().test(CandidatePage.candidate(file, version, false), version.current())) {
+                    bodies.forEach(body -> file.update("INSERT OR IGNORE INTO free VALUES (?)", body));
+                }
+            }
+        }
+    }
+
+    /** Whether a full backup leaves out the bytes of an inline object that is in no target. */
+    public static boolean areMissing(Path backup) {
+        try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
+            return file.one(
+                    "SELECT 1 FROM metachunk m JOIN body b ON b.id=m.body WHERE m.pack IS NULL AND length(b.bytes)=0 LIMIT 1",
+                    _ -> true).isPresent();
+        }
+    }
+
+    /** Adds the missing bytes that another full backup of the same bucket has. */
+    public static void fill(Path backup, Path other) {
+        try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
+            file.update("ATTACH ? AS other", other.toString());
+            file.execute(
+                    """
+                            UPDATE main.body AS own SET bytes=b.bytes
+                              FROM main.metachunk m JOIN other.metachunk o USING (owner, idx, blocks) JOIN other.body b ON b.id=o.body
+                             WHERE own.id=m.body AND length(own.bytes)=0""");
+        }
+    }
+}

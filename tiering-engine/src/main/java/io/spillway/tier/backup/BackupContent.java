@@ -1,0 +1,46 @@
+package io.spillway.tier.backup;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
+import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
+import io.spillway.tier.encryption.EncryptionKey;
+
+/** What a bucket's backup in one target should be like now. A chain that differs is not continued. */
+public record BackupContent(Optional<EncryptionKey> key, InlineObjects inline) {
+    /** A hold can end by time or by a tag, which brings no bytes into an increment. */
+    private static final Duration HOLDS_AGAIN = Duration.ofDays(7);
+
+    @FunctionalInterface
+    public interface InlineRule {
+        InlineObjects of(Candidates.ContainerEntry bucket, boolean encrypted) throws ObjectStoreException;
+    }
+
+    ContainerBackups.Chain chain(List<Long> marks) {
+        return new ContainerBackups.Chain(marks, key.map(EncryptionKey::id), inline.label());
+    }
+
+    boolean isThatOf(Recorded backup) {
+        return backup.chain().equals(Optional.of(chain(backup.marks())));
+    }
+
+    boolean hasInlineOf(Recorded backup) {
+        return backup.chain().flatMap(ContainerBackups.Chain::inline).equals(inline.label());
+    }
+
+    /** Whether a full backup is due although nothing has changed. A base keeps the bytes of objects that its increments delete. */
+    boolean outdates(List<StoredBackups.Entry> chain, Instant now, Instant horizon) {
+        Instant base = chain.getFirst().name().made();
+        return switch (inline) {
+            case InlineObjects.None _ -> false;
+            case InlineObjects.All _ -> chain.size() > 1 && base.isBefore(horizon);
+            case InlineObjects.Unheld _ -> base.plus(HOLDS_AGAIN).isBefore(now);
+        };
+    }
+}

@@ -1,0 +1,49 @@
+package io.spillway.tier.run;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule;
+import io.spillway.policy.fact.Truth;
+import io.spillway.policy.predicate.MemoryEvaluation;
+import io.spillway.tier.target.Targets;
+
+/** Decides which inline objects may leave the premises in a bucket's backup. */
+public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels levels, Peers peers, Clock clock) {
+    /** @param encrypted whether the backup is */
+    public InlineObjects of(ContainerEntry bucket, boolean encrypted) throws ObjectStoreException {
+        // Every target gets backups of every bucket, and a plain one would put data beyond the reach of shredding.
+        if (!levels.current().isAtLeast(FormatLevel.V25)
+                || (!encrypted && targets.encryptsBackupsOf(bucket.account()))) {
+            return new InlineObjects.None();
+        }
+        peers.awaitRoot();
+        Optional<PolicyVersion> version = policies.governing(bucket.account().value(), bucket.name().value());
+        List<Rule> holds = version.stream().flatMap(found -> found.policy().rules().stream()).filter(Rule::isHold)
+                .toList();
+        if (holds.isEmpty()) {
+            return new InlineObjects.All();
+        }
+        String policy = version.orElseThrow().policy().name();
+        Instant now = clock.instant();
+        return new InlineObjects.Unheld(
+                policy + " " + version.orElseThrow().number() + (policies.isFrozen(policy) ? " frozen" : ""),
+                (object, current) -> {
+                    var facts = new MemoryEvaluation(ObjectFacts.of(bucket, object), now);
+                    // An increment does not show a version's place among the others, so a hold that asks for it wins in doubt.
+                    return holds.stream()
+                            .anyMatch(hold -> hold.when().asksForPlace()
+                                    ? !current || hold.matches(facts) != Truth.FALSE
+                                    : hold.matches(facts) == Truth.TRUE);
+                });
+    }
+}

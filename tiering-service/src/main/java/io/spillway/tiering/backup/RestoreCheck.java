@@ -1,0 +1,106 @@
+package io.spillway.tiering.backup;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.target.OpenTargets;
+
+/**
+ * Establishes that a target holds all that a restore with the current recovery key needs. It follows a full backup, which has verified
+ * or replaced each bucket's backup, and relies on the audit's listings for the packs.
+ */
+public final class RestoreCheck {
+    private static final String PASSED = "backup/checked/";
+
+    private final TieringEngine engine;
+    private final OpenTargets targets;
+    private final AccountKeys keys;
+    private final KeptTexts texts;
+    private final FormatLevels levels;
+    /** Stands in for the directory until the upgrade is finished. */
+    private final KeptTexts unstored = new KeptTexts.InMemoryTexts();
+    private final Set<String> alarmed = ConcurrentHashMap.newKeySet();
+
+    public RestoreCheck(TieringEngine engine, OpenTargets targets, AccountKeys keys, KeptTexts texts,
+            FormatLevels levels) {
+        this.engine = engine;
+        this.targets = targets;
+        this.keys = keys;
+        this.texts = texts;
+        this.levels = levels;
+    }
+
+    /** Repairs the copies of keys, and raises an alarm for what it cannot repair. Returns whether the target has passed. */
+    boolean run(String target, Instant begun) {
+        Optional<String> problem;
+        try {
+            repairKeys(target);
+            problem = problem(target);
+            if (problem.isEmpty()) {
+                (levels.current().isAtLeast(FormatLevel.V25) ? texts : unstored).keep(PASSED + target,
+                        begun.truncatedTo(ChronoUnit.SECONDS).toString());
+            }
+        } catch (CloudException | IOException | ObjectStoreException e) {
+            problem = Optional.of(String.valueOf(e.getMessage()));
+        }
+        problem.ifPresentOrElse(why -> {
+            alarmed.add(target);
+            engine.alarmBook().raise(subject(target),
+                    "may be incomplete: " + why + ". When that is fixed, check again: spillway backup --to " + target);
+        }, () -> clear(target));
+        return problem.isEmpty();
+    }
+
+    void repairKeys(String target) throws CloudException, IOException {
+        targets.keys(target).orElseThrow(() -> new IOException("the target was removed")).bringAll();
+    }
+
+    /** Changes when the copies of keys in targets have to, which the other site can bring about too. */
+    Object keyStamp() {
+        return List.of(keys.recovery(), keys.destroyedAtEitherSite());
+    }
+
+    private Optional<String> problem(String target) throws ObjectStoreException {
+        if (!keys.damaged().isEmpty()) {
+            return Optional.of(
+                    "the key file " + keys.damaged().getFirst() + " is damaged, so its copy there cannot be verified");
+        }
+        if (keys.recovery().isEmpty() && targets.anyEncrypted()) {
+            return Optional.of("the file of the recovery key is missing, so no copy of a key can be verified");
+        }
+        return engine.auditor().reports().stream().filter(report -> report.target().equals(target))
+                .flatMap(report -> report.troubles().stream()).findFirst()
+                .map(trouble -> "the audit cannot read " + trouble.example() + "; see spillway target audit " + target);
+    }
+
+    /** When the last check began that the target passed. */
+    Optional<Instant> passed(String target) {
+        return texts.find(PASSED + target).or(() -> unstored.find(PASSED + target)).map(Instant::parse);
+    }
+
+    /** Ends the alarms of targets that this node no longer backs up to. */
+    void forgetAllBut(List<String> current) {
+        alarmed.stream().filter(target -> !current.contains(target)).forEach(this::clear);
+    }
+
+    private void clear(String target) {
+        alarmed.remove(target);
+        engine.alarmBook().clear(subject(target));
+    }
+
+    private static String subject(String target) {
+        return "restore from target " + target;
+    }
+}
