@@ -145,7 +145,7 @@ final class TargetAccessIT {
     }
 
     @Test
-    void detectingAgainUpdatesTheMarkerAndTouchesNoOtherPlace() throws Exception {
+    void detectingAgainUpdatesTheMarkerAndWritesToNoOtherPlace() throws Exception {
         try (ModelledService service = new ModelledService(ServiceModel.R2);
                 ModelledService other = new ModelledService(ServiceModel.R2)) {
             done(add("upgraded", service, "--credentials", keys));
@@ -158,7 +158,7 @@ final class TargetAccessIT {
 
             assertThat(S3Detection.noted(target, ACCESS)).isEqualTo(detected);
             assertThat(refused(add("upgraded", other, "--detect"))).contains("location cannot change");
-            assertThat(other.requests()).isEmpty();
+            assertThat(other.requests()).allMatch(request -> request.startsWith("GET ") || request.startsWith("HEAD "));
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -25,6 +26,7 @@ import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.cloud.api.provider.InvalidTargetException;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cloud.api.provider.TargetProvider;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
@@ -63,6 +65,7 @@ public final class TargetAdministration {
     private final TargetProviders providers;
     private final OpenTargets open;
     private final TargetReferences use;
+    private final TargetPlaces places;
     private final ClusterId cluster;
     private final AccountKeys keys;
     private final FormatLevels levels;
@@ -77,6 +80,7 @@ public final class TargetAdministration {
         this.providers = providers;
         this.open = open;
         this.use = use;
+        this.places = new TargetPlaces(records, open, use, cluster);
         this.cluster = cluster;
         this.keys = keys;
     }
@@ -149,7 +153,7 @@ public final class TargetAdministration {
 
     /**
      * Claims a place for this cluster and records it under a name, one at a time. The name of a known target may be
-     * given again: then what is given changes (credentials, class), without a restart, and the rest stays as it was.
+     * given again: then what is given changes (credentials, class, endpoint), without a restart, and the rest stays as it was.
      *
      * @throws TierException if the description is not legal, the place is another cluster's, cannot be reached, or is
      *         set up so that data would be lost
@@ -167,7 +171,9 @@ public final class TargetAdministration {
         Encryption encryption = request.encryption(provider.encryptsByDefault() ? Encryption.ON : Encryption.OFF);
         Map<String, String> place = settings(provider, request);
         // Before discovery, which writes to the place.
-        Optional<TargetRecord> known = known(request, fingerprint(provider, request, place));
+        String address = fingerprint(provider, request, place);
+        String fingerprint = identify(provider, request, place, address);
+        Optional<TargetRecord> known = known(request, fingerprint);
         Map<String, String> settings = new HashMap<>(
                 new TargetDiscovery(providers, levels).complete(request, place, known));
         request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.put(TargetOptions.CLASS, shown));
@@ -184,8 +190,14 @@ public final class TargetAdministration {
         }
         known.ifPresent(record -> EvacuationSetting.put(settings, EvacuationSetting.of(record.settings())));
         try (CloudStore store = TargetProviders.open(provider, settings, request.credentials())) {
-            String fingerprint = store.identity().fingerprint();
             refuseDangers(store);
+            if (known.isEmpty() && place.containsKey(TargetOptions.BUCKET)) {
+                // Only discovery has found out how to read a new place.
+                fingerprint = places.identify(request.name(), place, store, Optional.empty());
+            }
+            if (!fingerprint.equals(address)) {
+                settings.put(TargetProviders.FINGERPRINT, fingerprint);
+            }
             if (layout == Layout.NATIVE && store.capabilities().versions() == Versions.NONE) {
                 throw new TierException("--layout native needs a target that keeps versions; " + VERSIONS);
             }
@@ -204,7 +216,7 @@ public final class TargetAdministration {
             records.put(record);
             open.claimed(record.name(), owner);
             return new Added(described(record), recovery);
-        } catch (CloudException e) {
+        } catch (CloudException | ObjectStoreException e) {
             throw notSaved(request, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw notSaved(request, e.toString(), e);
@@ -240,6 +252,27 @@ public final class TargetAdministration {
         try (CloudStore store = TargetProviders.open(provider, place, request.credentials())) {
             return store.identity().fingerprint();
         } catch (IllegalArgumentException | IllegalStateException e) {
+            throw notSaved(request, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** A known target keeps its fingerprint at another endpoint, if it is found there. */
+    private String identify(TargetProvider provider, TargetRequest request, Map<String, String> place, String address)
+            throws TierException {
+        Optional<TargetRecord> known = records.find(request.name())
+                .filter(record -> record.kind().equals(request.type())
+                        && TargetProviders.haveSameBucket(record.settings(), place));
+        if (known.isEmpty() || Objects.equals(known.get().settings().get(TargetOptions.ENDPOINT),
+                place.get(TargetOptions.ENDPOINT))) {
+            return known.map(TargetRecord::fingerprint).orElse(address);
+        }
+        try {
+            levels.require(FormatLevel.V25, "a new endpoint for a target");
+            try (CloudStore there = TargetProviders.open(provider,
+                    provider.discoverExisting(providers.options(request), place), request.credentials())) {
+                return places.identify(request.name(), place, there, known);
+            }
+        } catch (CloudException | ObjectStoreException | InvalidTargetException | IllegalArgumentException e) {
             throw notSaved(request, String.valueOf(e.getMessage()), e);
         }
     }
@@ -412,17 +445,34 @@ public final class TargetAdministration {
         // The keys there are another site's, or still needed under the place's other name.
         boolean shared = open.findReadOnly(name).isPresent()
                 || records.list().stream().filter(other -> other.fingerprint().equals(place)).count() > 1;
-        Optional<TargetKeys> copies = open.keys(name).filter(_ -> !shared);
+        Optional<TargetKeys> copies = open.keys(name).filter(_ -> !shared && keys.hasCopiesInTargets());
+        Target target = target(name);
         TargetRecord record = remove(name, use::of, () -> {});
         try {
             if (copies.isPresent()) {
-                copies.get().withdraw();
+                withdraw(copies.get(), target, record);
             }
-        } catch (CloudException e) {
+        } catch (CloudException | IOException | TierException | ObjectStoreException e) {
             records.put(record);
             throw new TierException("target " + name + " stays, because the copies of encryption keys cannot be removed"
                     + " from it: " + e.getMessage() + ". Try again, or add --lost to leave them there", e);
         }
+    }
+
+    private void withdraw(TargetKeys copies, Target target, TargetRecord record)
+            throws CloudException, IOException, TierException, ObjectStoreException {
+        Optional<TargetKeys> twin = places.otherName(record.name(), record.settings(), target.store())
+                .flatMap(open::keys);
+        if (twin.isPresent()) {
+            // A copy names its target, and may have been written for the name that goes.
+            twin.get().bringAll();
+            return;
+        }
+        List<String> needed = new FormerOwners(target, cluster, use.candidates()).unknownBuckets();
+        if (!needed.isEmpty()) {
+            throw new TierException(needed.getFirst());
+        }
+        copies.withdraw();
     }
 
     boolean hasShredded() {

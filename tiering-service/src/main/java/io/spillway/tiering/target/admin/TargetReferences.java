@@ -23,6 +23,7 @@ import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Amount;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.target.Targets;
 import io.spillway.tiering.policy.PolicyRegistry;
@@ -31,6 +32,8 @@ import io.spillway.tiering.policy.PolicyRegistry;
 public record TargetReferences(PolicyRegistry policies, Candidates candidates, RemoteObjects remote,
         Transitions transitions, Garbage garbage) {
     private static final int PAGE = 1000;
+    /** One that is found is enough; a few may have been lost. */
+    private static final int SAMPLE = 8;
     /** When all notes are due. */
     private static final Instant EVER = Instant.ofEpochMilli(Long.MAX_VALUE);
 
@@ -100,6 +103,29 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
                     + " on the way there, or away from it with the final verification still to come (wait for that)");
         }
         return uses;
+    }
+
+    /** Some of the remote objects that versions need in a target. */
+    List<RemoteObject> sample(String target) throws ObjectStoreException {
+        List<RemoteObject> found = new ArrayList<>();
+        for (var page = candidates.containers(Optional.empty(), PAGE); !page.isEmpty(); page = candidates
+                .containers(Optional.of(page.getLast().name()), PAGE)) {
+            for (Candidates.ContainerEntry container : page) {
+                try {
+                    for (var held = remote.page(container.ref(), 0, PAGE); !held.isEmpty(); held = remote
+                            .page(container.ref(), held.getLast().id(), PAGE)) {
+                        held.stream().filter(each -> each.versions() > 0 && isIn(each.object().target(), target))
+                                .forEach(each -> found.add(each.object()));
+                        if (found.size() >= SAMPLE) {
+                            return found.subList(0, SAMPLE);
+                        }
+                    }
+                } catch (ObjectStoreException.Damaged _) {
+                    // Its salvage may need this very target.
+                }
+            }
+        }
+        return found;
     }
 
     private long moves(ContainerRef container, String target) throws ObjectStoreException {
