@@ -16,11 +16,12 @@
 <p class="notice warn">After pairing, this site is read-only and uses the access keys of the primary. It must have no buckets.</p>
 `)
 @template.part.operatorDialog(visit = visit, id = "pair", title = "Pair with a secondary", action = "/sites/pair", label = "Pair sites", content = @`
-<p>The other site becomes read-only, and receives this site's access keys and the buckets that you select. Replication is asynchronous, so a disaster can lose the latest writes.</p>
+<p>The other site becomes read-only, and receives this site's keys, settings and the buckets that you select. Replication is asynchronous, so a disaster can lose the latest writes.</p>
 <label>Name of this site <input name="self" required value="primary"></label>
 <label>Name of the secondary <input name="name" required></label>
 <label class="full">Its S3 endpoint <input name="endpoint" required placeholder="https://b.example.com:9320"></label>
 <label class="full">Its invitation <input name="token" required autocomplete="off"></label>
+      <label class="full check"><input type="checkbox" name="share" value="yes"> Share target credentials, so that it goes on tiering after a failover</label>
 `)
 <section>
 <h2>Or launch a cloud instance as the secondary</h2>
@@ -90,6 +91,35 @@
 <label class="full">Bucket name or pattern <input name="pattern" required placeholder="raw-*"></label>
 `)
 <section>
+      <div class="title"><h2>Settings</h2>@if(sites.isWriting() && !sites.settings().differences().isEmpty())<button data-dialog="resolve">Resolve a difference</button>@endif</div>
+      <p>The secondary receives accounts, keys, policies, targets, webhooks and alert channels. What you configure there yourself stays and wins. Target credentials are ${sites.settings().sharesCredentials() ? "replicated" : "not replicated"}.</p>
+      @for(var note : sites.settings().notes())
+        <p class="notice warn">${Words.sentence(note)}</p>
+      @endfor
+      @if(!sites.settings().differences().isEmpty())
+        <table class="stack">
+          <thead><tr><th scope="col">Setting</th><th scope="col">Difference</th><th scope="col">Fails the drill</th></tr></thead>
+          <tbody>
+            @for(var difference : sites.settings().differences())
+              <tr><td class="key">${difference.setting()}</td><td data-name="Difference">${Words.sentence(difference.reason())}</td><td data-name="Fails the drill">${difference.blocking() ? "yes" : "no"}</td></tr>
+            @endfor
+          </tbody>
+        </table>
+      @endif
+      @if(sites.isWriting())
+        <button data-dialog="credentials">${sites.settings().sharesCredentials() ? "Withhold" : "Share"} target credentials</button>
+      @endif
+    </section>
+    @template.part.operatorDialog(visit = visit, id = "credentials", title = "Target credentials", action = "/sites/credentials", label = sites.settings().sharesCredentials() ? "Withhold them" : "Share them", content = @`
+      <p>With them, the secondary goes on tiering after a failover. Anyone who controls that site can then also change what is in the targets.</p>
+      <input type="hidden" name="share" value="${sites.settings().sharesCredentials() ? "no" : "yes"}">
+    `)
+    @template.part.operatorDialog(visit = visit, id = "resolve", title = "Resolve a difference", action = "/sites/resolve", label = "Apply to both sites", content = @`
+      <p>Both sites get the version that you keep. If that site lacks the setting, it is removed at the other.</p>
+      <label class="full">Setting <select name="setting">@for(var difference : sites.settings().differences())<option>${difference.setting()}</option>@endfor</select></label>
+      <label class="full">Keep <select name="keep"><option value="primary">This site's</option><option value="secondary">The secondary's</option></select></label>
+    `)
+    <section>
 <h2>Verification reports</h2>
 <p>Both sites are compared, version by version, by their checksums. What differs is sent again.</p>
 @if(sites.isFollowing())
@@ -113,7 +143,7 @@
 </section>
 <section>
 <h2>Drills</h2>
-<p>A drill tests whether the secondary is ready for failover. It reads a sample of objects there, and writes to a copy of the metadata. Roles and objects do not change, and replication continues.</p>
+<p>A drill tests whether the secondary is ready for failover. It reads a sample of objects there, writes to a copy of the metadata, and checks settings and targets. Roles and objects do not change, and replication continues.</p>
 <form class="deeds" hx-post="/sites/drill" hx-target="next .answer" hx-disabled-elt="find button">
 @template.part.deed(visit = visit, needs = "operator", label = "Run a drill now")
 </form>

@@ -2,6 +2,7 @@ package io.spillway.admin;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,30 @@ public record SiteAnswer(String role, @Nullable String name, @Nullable String en
      */
     @Serdeable
     public record DrillAnswer(Instant at, boolean ready, Instant complete, long tookMillis, long keys,
-            List<DrilledAnswer> buckets) {}
+            List<DrilledAnswer> buckets, @Nullable List<String> problems) {
+        /** What would not work after a failover: settings and targets first, then buckets. */
+        public List<String> findings() {
+            return Stream
+                    .concat(Stream.ofNullable(problems).flatMap(List::stream), buckets.stream().flatMap(
+                            bucket -> bucket.problems().stream().map(problem -> bucket.name() + ": " + problem)))
+                    .toList();
+        }
+    }
+
+    /**
+     * How the settings of the two sites compare.
+     *
+     * @param sharesCredentials whether those of targets are replicated
+     * @param differences at most 100, blocking ones first
+     * @param notes about the targets that the last promotion of this site claimed
+     */
+    @Serdeable
+    public record SiteSettingsAnswer(boolean sharesCredentials, List<DifferenceAnswer> differences,
+            List<String> notes) {}
+
+    /** @param blocking whether a failover would lose or undo it; otherwise the secondary has chosen its own */
+    @Serdeable
+    public record DifferenceAnswer(String setting, String reason, boolean blocking) {}
 
     /**
      * What was tried with a bucket.

@@ -30,6 +30,7 @@ import io.spillway.admin.SiteAnswer.DrilledAnswer;
 import io.spillway.admin.SiteAnswer.LateAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.ProvenAnswer;
+import io.spillway.admin.SiteAnswer.SiteSettingsAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.SiteCalls;
@@ -44,7 +45,11 @@ public class SitePages {
     @Get
     HttpResponse<String> sites(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        Sites sites = new Sites(visit.call(SiteCalls.status()),
+        SiteAnswer site = visit.call(SiteCalls.status());
+        Sites sites = new Sites(site,
+                site.name() == null
+                        ? new SiteSettingsAnswer(false, List.of(), List.of())
+                        : visit.call(SiteCalls.settings(false)),
                 visit.call(SiteCalls.history()), TimeChart.lag(visit.call(ClusterCalls.statistics("hour"))),
                 Instant.now());
         return Visit.show(out -> JtesitesGenerated.render(out, null, visit, sites));
@@ -62,7 +67,8 @@ public class SitePages {
             throws UnreachableException, RefusedException {
         PageAccess.visit(request)
                 .execute(SiteCalls.add(form.getOrDefault("name", ""), form.getOrDefault("endpoint", "").strip(),
-                        form.getOrDefault("token", "").strip(), form.getOrDefault("self", "")));
+                        form.getOrDefault("token", "").strip(), form.getOrDefault("self", ""),
+                        form.containsKey("share")));
         return Visit.again();
     }
 
@@ -73,6 +79,21 @@ public class SitePages {
         Visit visit = PageAccess.visit(request);
         visit.execute(SiteCalls.replicate(Stream.concat(visit.call(SiteCalls.status()).patterns().stream(),
                 Stream.of(form.getOrDefault("pattern", "").strip())).distinct().toList()));
+        return Visit.again();
+    }
+
+    @Post("/credentials")
+    HttpResponse<String> credentials(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(SiteCalls.shareCredentials("yes".equals(form.get("share"))));
+        return Visit.again();
+    }
+
+    @Post("/resolve")
+    HttpResponse<String> resolve(HttpRequest<?> request, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request)
+                .execute(SiteCalls.resolve(form.getOrDefault("setting", ""), form.getOrDefault("keep", "")));
         return Visit.again();
     }
 
@@ -107,7 +128,8 @@ public class SitePages {
     }
 
     /** What the page says. */
-    public record Sites(SiteAnswer site, SiteHistoryAnswer history, TimeChart lag, Instant now) {
+    public record Sites(SiteAnswer site, SiteSettingsAnswer settings, SiteHistoryAnswer history, TimeChart lag,
+            Instant now) {
         private static final int LATE_SHOWN = 200;
 
         public boolean isAlone() {
@@ -196,8 +218,7 @@ public class SitePages {
     public static String result(DrillAnswer drill) {
         return drill.ready()
                 ? "ready for failover"
-                : drill.buckets().stream().flatMap(bucket -> bucket.problems().stream()
-                        .map(problem -> bucket.name() + ": " + problem)).findFirst()
+                : drill.findings().stream().findFirst()
                         .orElse("not ready for failover");
     }
 

@@ -102,9 +102,11 @@ class HostileNamesTest {
                         List.of(new SiteAnswer.LateAnswer(name, name, name, now)))),
                 List.of(name), List.of(name), name, 0);
         String sites = page(out -> JtesitesGenerated.render(out, null, VISIT, new SitePages.Sites(site,
+                new SiteAnswer.SiteSettingsAnswer(true, List.of(new SiteAnswer.DifferenceAnswer(name, name, true)),
+                        List.of(name)),
                 new SiteHistoryAnswer(List.of(), List.of(new SiteAnswer.ProofAnswer(now, name, true, name, List.of())),
                         List.of(new SiteAnswer.DrillAnswer(now, false, now, 1, 1, List
-                                .of(new SiteAnswer.DrilledAnswer(name, true, 1, 1, List.of(name)))))),
+                                .of(new SiteAnswer.DrilledAnswer(name, true, 1, 1, List.of(name))), List.of(name)))),
                 TimeChart.lag(new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)),
                 now)));
         String promotion = page(out -> JtepromotionGenerated.render(out, null, VISIT, new SitePages.Promotion(site,

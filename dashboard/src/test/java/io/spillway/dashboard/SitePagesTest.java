@@ -36,7 +36,8 @@ class SitePagesTest {
             SiteAnswer site = new SiteAnswer("WRITES", "paris", null, 2, List.of("*"), NOW, NOW, List.of(), List.of(),
                     List.of(), null, left);
             String page = HostileNamesTest.page(out -> JtesitesGenerated.render(out, null, HostileNamesTest.VISIT,
-                    new Sites(site, new SiteHistoryAnswer(List.of(), List.of(), List.of()),
+                    new Sites(site, new SiteAnswer.SiteSettingsAnswer(false, List.of(), List.of()),
+                            new SiteHistoryAnswer(List.of(), List.of(), List.of()),
                             TimeChart.lag(new StatisticsAnswer("hour", 10, List.of(), null, true, null, 300)), NOW)));
             assertThat(page.contains("3 changes of the former primary did not replicate before the failover"))
                     .isEqualTo(left == 3);

@@ -19,7 +19,8 @@ final class NamespaceCheck {
             case Message.ReadLeft read ->
                 !site.isForeign(read.container()) && site.namespace().contains(read.bucket().value());
             // Their handlers select by the namespace's accounts.
-            case Message.Functions _,Message.TargetKeys _,Message.ListLeft _,Message.ListChanges _ -> true;
+            case Message.Functions _,Message.Settings _,Message.TargetKeys _,Message.ListLeft _,Message.ListChanges _ ->
+                true;
             case Message.Beat _,Message.Offer _,Message.BeginDrill _ -> true;
         };
     }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,7 +16,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -36,12 +34,17 @@ import io.spillway.replication.protocol.Message.Answered;
 import io.spillway.replication.protocol.Message.Said;
 import io.spillway.replication.protocol.MessageFormat;
 import io.spillway.replication.protocol.MessageFormat.Numbered;
+import io.spillway.replication.settings.SettingsReplica;
+import io.spillway.replication.settings.SettingsSync;
+import io.spillway.replication.settings.TargetClaims;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
+import io.spillway.replication.status.SettingDifference;
+import io.spillway.replication.status.SettingsStatus;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.ChangeReceiver;
 import io.spillway.replication.stream.ChangeSender;
@@ -75,6 +78,9 @@ final class ReplicationSession implements AutoCloseable {
     private final SiteRoles roles;
     private final Replicator replicator;
     private final ChangeReceiver receiver;
+    private final SettingsReplica replica;
+    private final SettingsSync settings;
+    private final TargetClaims claims;
     private final DivergentWrites leftBehind;
     private final PeerOutageAlarm silence;
     private final SiteAlarms alarms;
@@ -102,18 +108,22 @@ final class ReplicationSession implements AutoCloseable {
         members.node().arriving().forget(container -> !members.isForeign(container));
         this.receiver = new ChangeReceiver(members.namespace(), members.node(), members.keys(),
                 new PointerVerifier(members.targets().chunks(), threads), members.targets());
-        this.replicator = new Replicator(members, link, receiver, timeouts, threads);
-        this.leftBehind = new DivergentWrites(members, link, replicator::hasGoneBack);
-        this.roles = new SiteRoles(members, site, replicator, leftBehind, timeouts.silence(), doubt);
+        this.replica = new SettingsReplica(members, site, () -> receiver.followingAccounts(List.of()));
+        this.settings = new SettingsSync(members, replica, link);
+        this.claims = new TargetClaims(members, replica);
+        this.replicator = new Replicator(members, link, receiver, settings, timeouts, threads);
+        this.leftBehind = new DivergentWrites(members, this::sayAfterSettings, replicator::hasGoneBack);
+        this.roles = new SiteRoles(members, site, replicator, leftBehind, claims, timeouts.silence(), doubt);
         this.link = link;
         this.copies = new RetainedCopies(members, link, roles, replicator);
-        this.drill = new FailoverDrill(members, threads);
+        this.drill = new FailoverDrill(members, replica, threads);
         this.silence = new PeerOutageAlarm(roles, members.clock(), timeouts.silence(),
                 () -> Optional.ofNullable(problem));
-        this.alarms = new SiteAlarms(members, roles, replicator, leftBehind, silence);
+        this.alarms = new SiteAlarms(members, roles, replicator, leftBehind, settings, silence);
         this.lastComparison = new SwitchoverCheck(this::verify, threads);
         threads.execute(() -> untilClosed(link));
         threads.execute(alarms::watch);
+        threads.execute(claims::run);
         threads.execute(leftBehind.changes()::mergeLocks);
         if (dialled.isPresent()) {
             for (int i = 0; i < LongPollLink.POLLERS; i++) {
@@ -136,6 +146,14 @@ final class ReplicationSession implements AutoCloseable {
                 Answered.class);
         roles.hearNow();
         return answer;
+    }
+
+    /** A function that the former primary had not sent may mask the objects that it had not sent. */
+    private Answered sayAfterSettings(Said said) throws IOException {
+        if (said instanceof Message.ReadLeft && !settings.hasCompared(roles.site())) {
+            changeSettings(SettingsSync::compare);
+        }
+        return link.say(said);
     }
 
     private void untilClosed(Link link) {
@@ -186,18 +204,20 @@ final class ReplicationSession implements AutoCloseable {
     private boolean tell(Link link) throws IOException, ObjectStoreException {
         Instant now = members.clock().instant();
         if (lastBeat.plus(Intervals.BEAT).isBefore(now)) {
-            lastBeat = now;
             Optional<Message.Finding> finding = lastComparison.finding();
             Message.Heard other = roles.hear(link.say(roles.beat(finding)));
             replicator.readable(other.readable());
-            replicator.levelThere(other.level().orElse(FormatLevel.BASE.number()));
+            lastBeat = now;
             if (lastComparison.allows(other.wish(), finding) && replicator.isReady(roles.complete())) {
                 roles.seal();
             }
         }
         Site site = roles.site();
         if (site.role() == Role.WRITES) {
-            roles.completeUpTo(replicator.round(site));
+            Instant complete = replicator.round(site);
+            if (!settings.isSending()) {
+                roles.completeUpTo(complete);
+            }
         }
         return replicator.isQuiet();
     }
@@ -270,6 +290,7 @@ final class ReplicationSession implements AutoCloseable {
                     new Message.Failed("the sites are paired for namespace " + members.namespace() + " only");
                 case Message.Accounts accounts -> take(accounts);
                 case Message.Functions functions -> take(functions);
+                case Message.Settings(var request) -> new Message.Settings(replica.answer(request));
                 case Message.Where(ContainerRef container) -> receiver.where(container);
                 case Message.Take(ContainerRef container, var section, var targets) -> {
                     Answered stands = receiver.take(container, section, targets);
@@ -323,11 +344,7 @@ final class ReplicationSession implements AutoCloseable {
                 : same.getting(accounts.patterns()).inOrder(accounts.strict()));
         Answered adopted = receiver.take(accounts);
         if (accounts.identities().isPresent()) {
-            Set<AccountName> shared = receiver.sharedAccounts();
-            accounts.containers().forEach(container -> shared.add(container.account()));
-            replicatedAccounts = account -> shared.contains(account)
-                    || (members.namespace().contains(account)
-                            && members.node().directory().containersOf(account).isEmpty());
+            replicatedAccounts = receiver.followingAccounts(accounts.containers());
             members.identities().takeOver(accounts.identities().get(), replicatedAccounts);
         }
         return adopted;
@@ -371,7 +388,8 @@ final class ReplicationSession implements AutoCloseable {
         long there = sites.find().filter(site -> site.role() == Role.WRITES).map(_ -> leftBehind.countedThere())
                 .orElse(0L);
         return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, replicator.late(),
-                leftBehind.counted() + there + leftBehind.changes().total().all());
+                leftBehind.counted() + there + leftBehind.changes().total().all(),
+                settings.differences().stream().filter(SettingDifference::blocking).count());
     }
 
     RetainedCopies copies() {
@@ -405,15 +423,66 @@ final class ReplicationSession implements AutoCloseable {
         if (split.isPresent()) {
             throw new IOException(split.get());
         }
-        return silence.during(site, () -> replicator.verify(site));
+        return silence.during(site, () -> {
+            greet();
+            return replicator.verify(site);
+        });
+    }
+
+    /** What may be sent depends on the other site's format level, which a session that has just begun does not know. */
+    private void greet() throws IOException {
+        try {
+            Message.Heard _ = roles.hear(link.say(roles.beat(Optional.empty())));
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** A primary whose secondary answers compares first. */
+    SettingsStatus settings() throws IOException {
+        if (roles.site().role() == Role.WRITES && roles.isThere()) {
+            try {
+                changeSettings(SettingsSync::compare);
+            } catch (IOException e) {
+                LOG.debug("the last comparison of settings is shown", e);
+            }
+        }
+        return lastSettings();
+    }
+
+    SettingsStatus lastSettings() {
+        return new SettingsStatus(settings.hasConsent(), settings.differences(), claims.notes());
+    }
+
+    interface SettingsChange {
+        void apply(SettingsSync settings, Site peer) throws IOException, ObjectStoreException;
+    }
+
+    void changeSettings(SettingsChange change) throws IOException {
+        Site site = roles.site();
+        if (site.role() != Role.WRITES) {
+            throw new IOException("site " + site.name() + " is the primary; run this there");
+        }
+        var _ = silence.during(site, () -> {
+            greet();
+            try {
+                change.apply(settings, site);
+                return true;
+            } catch (ObjectStoreException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        });
     }
 
     /** The site that follows proves that it could take the writes; it is asked to, if that is the other one. */
     DrillReport drill() throws IOException {
         if (roles.site().role() == Role.FOLLOWS) {
-            return drill.run(roles.complete());
+            return drill.run(roles.complete()).with(settings.differences(), false);
         }
-        return silence.during(roles.site(), this::askForDrill);
+        if (roles.site().role() == Role.WRITES) {
+            changeSettings(SettingsSync::compare);
+        }
+        return silence.during(roles.site(), this::askForDrill).with(settings.differences(), !settings.isActive());
     }
 
     private DrillReport askForDrill() throws IOException {
@@ -483,6 +552,7 @@ final class ReplicationSession implements AutoCloseable {
                         + " upgrade the standby and run there: spillway upgrade finish");
             }
         }
+        settings.problem().ifPresent(troubles::add);
         replicator.stillThere().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
         return new PairStatus(site, roles.heard(), roles.complete(), buckets, alone, kept,
                 troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)));
@@ -490,6 +560,7 @@ final class ReplicationSession implements AutoCloseable {
 
     /** The sites go their own ways, once this is closed. */
     void part(Site site) {
+        replica.unpair();
         replicator.part();
         alarms.clear(site);
     }

@@ -12,6 +12,7 @@ import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.failover.DivergentWrites;
 import io.spillway.replication.failover.SiteRoles;
+import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.AlarmSink;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
@@ -31,12 +32,14 @@ final class SiteAlarms {
     private final SiteRoles roles;
     private final Replicator replicator;
     private final DivergentWrites leftBehind;
+    private final SettingsSync settings;
     private final PeerOutageAlarm silence;
     private final Instant begun;
     private Instant tidied;
 
     SiteAlarms(SiteContext members, SiteRoles roles, Replicator replicator, DivergentWrites leftBehind,
-            PeerOutageAlarm silence) {
+            SettingsSync settings, PeerOutageAlarm silence) {
+        this.settings = settings;
         this.members = members;
         this.alarms = members.alarms();
         this.roles = roles;
@@ -79,6 +82,8 @@ final class SiteAlarms {
         lookAtTargets(site);
         lookAtFunctions(site);
         lookAtLeft(site);
+        settings.problem().ifPresentOrElse(problem -> alarms.raise(ofSettings(site), problem),
+                () -> alarms.clear(ofSettings(site)));
         if (begun.isBefore(late)) {
             lookAtOther(site, late);
             lookAtLate(site, late);
@@ -160,6 +165,7 @@ final class SiteAlarms {
         alarms.clear(ofLeft(site));
         alarms.clear(ofFunctions(site));
         alarms.clear(ofTargets(site));
+        alarms.clear(ofSettings(site));
     }
 
     private static String subject(Site site) {
@@ -180,5 +186,9 @@ final class SiteAlarms {
 
     private static String ofLeft(Site site) {
         return subject(site) + ", left behind";
+    }
+
+    private static String ofSettings(Site site) {
+        return subject(site) + ", settings";
     }
 }

@@ -15,6 +15,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.FunctionRows;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.SiteCopies;
@@ -24,14 +25,17 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
+import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.failover.DivergentWrites;
 import io.spillway.replication.failover.FollowerRoleView;
+import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
+import io.spillway.replication.status.SettingsStatus;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.transport.LeaderForwarder;
@@ -200,6 +204,14 @@ public final class SitePair implements AutoCloseable {
         return new PairKey(new Secret(token), members.random());
     }
 
+    private void forgetFormerPeer() throws IOException {
+        try {
+            new SyncRecord(directory, members.namespace()).clear();
+        } catch (ObjectStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     private void requireAlone() {
         sites.find().ifPresent(site -> {
             throw new IllegalStateException("this site is paired with site " + site.name()
@@ -226,6 +238,7 @@ public final class SitePair implements AutoCloseable {
                     link.call(PeerCall.path(PeerCall.PAIR, members.namespace()), ANSWER,
                             ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(members.self(), self, pairing.key())))),
                     Pairing.Greeting.class);
+            forgetFormerPeer();
             sites.put(new Site(name, theirs.id(), endpoints, pairing.secretWith(theirs.key()), Role.WRITES,
                     1)
                     .getting(members.namespace().isDefault() ? List.of() : List.of("*")));
@@ -370,7 +383,22 @@ public final class SitePair implements AutoCloseable {
         return conversation().drill();
     }
 
-    /** Empty if this site is alone. It reads no file. */
+    /** @param compare whether a primary asks the secondary first, if that answers */
+    public SettingsStatus settings(boolean compare) throws IOException {
+        return compare ? conversation().settings() : conversation().lastSettings();
+    }
+
+    /** Gives or withdraws the consent that target credentials travel between the sites. */
+    public void shareCredentials(boolean share) throws IOException {
+        conversation().changeSettings((settings, peer) -> settings.consent(peer, share));
+    }
+
+    /** Ends a difference between the sites' settings. */
+    public void resolve(String setting, SettingsSync.Side keep) throws IOException {
+        conversation().changeSettings((settings, peer) -> settings.resolve(peer, setting, keep));
+    }
+
+    /** Empty if this site is alone. */
     public Optional<ReplicationLag> lag() {
         return Optional.ofNullable(conversation).map(ReplicationSession::lag);
     }
@@ -506,6 +534,7 @@ public final class SitePair implements AutoCloseable {
             throw new IOException(e.getMessage(), e);
         }
         Pairing pairing = new Pairing();
+        forgetFormerPeer();
         sites.put(new Site(theirs.name(), theirs.id(), List.of(), pairing.secretWith(theirs.key()), Role.FOLLOWS,
                 1));
         invitation = null;

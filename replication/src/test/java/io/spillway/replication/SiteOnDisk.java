@@ -79,6 +79,7 @@ import io.spillway.replication.failover.SiteAuthoriser;
 import io.spillway.replication.site.AlarmSink;
 import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.LeaderRelay;
+import io.spillway.replication.site.LocalSettings;
 import io.spillway.replication.site.LocalTargets;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.stream.ChangeSender;
@@ -218,7 +219,8 @@ final class SiteOnDisk implements AutoCloseable {
         stored = sites;
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
                 new SealedIdentities(opened.directory(), master), new SealedFunctions(opened.directory(), master),
-                LocalTargets.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(), others::ask,
+                LocalTargets.NONE, LocalSettings.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(),
+                others::ask,
                 new PairClock(), random, Duration.ofMinutes(5)), timeouts);
     }
 
@@ -249,6 +251,11 @@ final class SiteOnDisk implements AutoCloseable {
 
     SealedFunctions functions() throws IOException {
         return new SealedFunctions(node().directory(),
+                MasterKey.load(folder.resolve("master.key"), false, new SecureRandom()));
+    }
+
+    SealedIdentities identities() throws IOException {
+        return new SealedIdentities(node().directory(),
                 MasterKey.load(folder.resolve("master.key"), false, new SecureRandom()));
     }
 

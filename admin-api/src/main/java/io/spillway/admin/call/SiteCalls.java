@@ -9,6 +9,7 @@ import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.DrillAnswer;
 import io.spillway.admin.SiteAnswer.EndingAnswer;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
+import io.spillway.admin.SiteAnswer.SiteSettingsAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 
 /** The calls for site replication and failover. */
@@ -30,6 +31,29 @@ public final class SiteCalls {
     public static Call<SiteAnswer> add(String name, String endpoint, String token, String self) {
         return Call.post(SiteAnswer.class, "/v1/site")
                 .with(Map.of("name", name, "endpoint", endpoint, "token", token, "self", self));
+    }
+
+    /** Without the consent, the request is one that earlier releases accept too. */
+    public static Call<SiteAnswer> add(String name, String endpoint, String token, String self,
+            boolean shareCredentials) {
+        return shareCredentials
+                ? Call.post(SiteAnswer.class, "/v1/site")
+                        .with(Map.of("name", name, "endpoint", endpoint, "token", token, "self", self,
+                                "shareCredentials", true))
+                : add(name, endpoint, token, self);
+    }
+
+    public static Call<SiteSettingsAnswer> settings(boolean compare) {
+        return Call.get(SiteSettingsAnswer.class, "/v1/site/settings").with(Map.of("compare", compare));
+    }
+
+    public static Call<SiteSettingsAnswer> shareCredentials(boolean share) {
+        return Call.post(SiteSettingsAnswer.class, "/v1/site/settings/credentials").with(Map.of("share", share));
+    }
+
+    public static Call<SiteSettingsAnswer> resolve(String setting, String keep) {
+        return Call.post(SiteSettingsAnswer.class, "/v1/site/settings/resolutions")
+                .with(Map.of("setting", setting, "keep", keep));
     }
 
     public static Call<SiteAnswer> replicate(List<String> patterns) {

@@ -80,6 +80,14 @@ public class SiteController {
         String token = Parameter.read(text -> text, site.token());
         String self = Parameter.read(SiteController::name, Optional.ofNullable(site.self()).orElse("primary"));
         done(pair -> pair.add(name, endpoints, token, self));
+        if (Boolean.TRUE.equals(site.shareCredentials())) {
+            try {
+                pair().orElseThrow().shareCredentials(true);
+            } catch (IOException e) {
+                throw new TierException("the sites are paired, but the secondary has no target credentials yet: "
+                        + e.getMessage() + ". Then run: spillway site settings credentials share", e);
+            }
+        }
         return status();
     }
 
@@ -224,7 +232,8 @@ public class SiteController {
         DrillAnswer certificate = new DrillAnswer(drill.at(), drill.holds(), drill.complete(),
                 drill.took().toMillis(), drill.keys(),
                 drill.buckets().stream().map(bucket -> new DrilledAnswer(bucket.name(), bucket.tried(), bucket.read(),
-                        bucket.bytes(), bucket.problems())).toList());
+                        bucket.bytes(), bucket.problems())).toList(),
+                drill.problems().orElse(List.of()));
         history.in(RequestNamespace.current()).keep(certificate);
         return certificate;
     }
@@ -300,9 +309,11 @@ public class SiteController {
      * @param endpoint of its S3 port; for several nodes, one for each, with commas between them
      * @param token that it has given
      * @param self what it calls this site; {@code primary} if not said
+     * @param shareCredentials whether it gets the credentials of targets; false if not said
      */
     @Serdeable
-    record NewSite(@Nullable String name, @Nullable String endpoint, @Nullable String token, @Nullable String self) {
+    record NewSite(@Nullable String name, @Nullable String endpoint, @Nullable String token, @Nullable String self,
+            @Nullable Boolean shareCredentials) {
         @Override
         public String toString() {
             return "site " + name;

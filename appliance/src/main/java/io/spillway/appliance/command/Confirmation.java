@@ -28,6 +28,15 @@ final class Confirmation {
         }
     }
 
+    /** Asks a question that may be declined. Without a terminal the answer is no. */
+    static boolean agrees(String consequences, String question) {
+        try {
+            return ask(consequences, question).matches("(?i)y|yes");
+        } catch (RefusedException _) {
+            return false;
+        }
+    }
+
     /** Whether nobody is asked. */
     boolean isGiven() {
         return yes;

@@ -118,6 +118,9 @@ final class RentedSiteCommands {
         private final PrintWriter out;
 
         @Mixin
+        private SiteSettingsCommand.Consent consent = new SiteSettingsCommand.Consent();
+
+        @Mixin
         private Rented rented = new Rented();
 
         @Option(names = "--type", required = true, paramLabel = "TYPE", description = "The instance type, such as t3.large.")
@@ -164,9 +167,10 @@ final class RentedSiteCommands {
                 instance.launch(size, from, file, appliance.namespace(), s3Region(appliance));
             }
             if (now.name() == null) {
+                boolean share = consent.isGiven(!confirmation.isGiven());
                 instance.pair((endpoint, token) -> {
                     try {
-                        appliance.execute(SiteCalls.add(rented.name, endpoint, token, "primary"));
+                        appliance.execute(SiteCalls.add(rented.name, endpoint, token, "primary", share));
                         return Optional.empty();
                     } catch (RefusedException e) {
                         return Optional.of(String.valueOf(e.getMessage()));

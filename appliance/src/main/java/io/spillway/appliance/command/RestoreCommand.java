@@ -28,6 +28,7 @@ import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.restore.Rebuilt.Finding;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.tier.restore.Restore.PlainBackups;
@@ -260,6 +261,14 @@ final class RestoreCommand implements Callable<Integer> {
                     .forEach((target, owner) -> problems
                             .add("what cluster " + owner + " has written since it took over target " + target
                                     + "; to restore that cluster, use --from " + target));
+            for (StateKind kind : rebuilt.dropped().kinds()) {
+                if (kind != StateKind.ACCESS_KEYS && kind != StateKind.TARGET_CREDENTIALS) {
+                    problems.add(kind.title() + ", encrypted with the lost master key; " + (kind == StateKind.FUNCTIONS
+                            ? "they may have masked or refused requests, so their accounts' buckets refuse GET and PUT"
+                                    + " until you deploy or remove each one: spillway function list"
+                            : "set up again what you need, or restore with --master-key"));
+                }
+            }
             targets(restored, problems);
             return problems;
         }

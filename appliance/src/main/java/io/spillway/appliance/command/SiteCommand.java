@@ -29,13 +29,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "site", description = {"Manages asynchronous replication to a second site.",
-        "Clients write to the primary and can read from both sites. Failover is manual: see \"spillway site promote\"."}, synopsisSubcommandLabel = "(invite | add | move | replicate | status | verify | drill | promote | fail-back | left-behind | remove | launch | start | stop | terminate)", footer = {
+        "Clients write to the primary and can read from both sites. Failover is manual: see \"spillway site promote\"."}, synopsisSubcommandLabel = "(invite | add | move | replicate | status | verify | drill | promote | fail-back | left-behind | settings | remove | launch | start | stop | terminate)", footer = {
                 "%nExamples:", "  spillway site invite                    (on the future secondary)",
                 "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-...",
                 "  spillway site replicate --buckets 'raw-*'", "  spillway site status"})
 final class SiteCommand {
     /** Names in a line. */
     private static final int SHOWN = 10;
+    private static final String TAKES_TARGETS = " This site takes over the other's targets.\n";
 
     private final PrintWriter out;
 
@@ -83,10 +84,13 @@ final class SiteCommand {
             @Option(names = "--endpoint", required = true, paramLabel = "URL", description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
             @Option(names = "--invitation", required = true, paramLabel = "TOKEN", description = "The invitation that \"spillway site invite\" printed there.") String token,
             @Option(names = "--as", paramLabel = "NAME", defaultValue = "primary", description = "This site's name at the other site (default: primary).") String self,
-            @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+            @Mixin SiteSettingsCommand.Consent consent, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(out, client, SiteCalls.add(name, endpoint, token, self), site -> "site " + site.name()
-                    + " is now the secondary; select its buckets with: spillway site replicate --buckets 'raw-*'\n");
+            boolean share = consent.isGiven(true);
+            answer.print(out, client, SiteCalls.add(name, endpoint, token, self, share), site -> "site " + site.name()
+                    + " is now the secondary; select its buckets with: spillway site replicate --buckets 'raw-*'\n"
+                    + SiteSettingsCommand.credentials(share));
         }
         return ExitCode.DONE;
     }
@@ -205,11 +209,13 @@ final class SiteCommand {
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             SiteAnswer now = client.call(SiteCalls.status());
+            String settings = SiteSettingsCommand.problems(client);
             if (!lost && now.name() != null && !now.role().equals("WRITES")) {
                 confirmation
                         .require("Site " + now.name()
                                 + " stops accepting writes, sends its remaining changes, and becomes the secondary. No"
-                                + " data is lost. Clients get 503 briefly, and must then write here.");
+                                + " data is lost. Clients get 503 briefly, and must then write here." + TAKES_TARGETS
+                                + settings);
             }
             if (lost && now.name() != null) {
                 long late = now.buckets().stream().mapToLong(BucketAnswer::late).sum();
@@ -221,11 +227,14 @@ final class SiteCommand {
                                 ? "."
                                 : ", and so are " + late
                                         + " objects that spillway site status names.")
-                        + incomplete(now) + " Clients must no longer reach site " + now.name() + ".");
+                        + incomplete(now) + " Clients must no longer reach site " + now.name() + "." + TAKES_TARGETS
+                        + settings);
             }
             Map<String, Object> promotion = new HashMap<>(Map.of("lost", lost));
-            answer.print(out, client, SiteCalls.promote(promotion),
-                    site -> "this site is now the primary; send the clients here\n");
+            String promoted = client.json(SiteCalls.promote(promotion));
+            String warnings = settings + SiteSettingsCommand.claims(client);
+            answer.print(out, promoted, SiteAnswer.class,
+                    _ -> "this site is now the primary; send the clients here\n" + warnings);
         }
         return ExitCode.DONE;
     }
@@ -248,8 +257,10 @@ final class SiteCommand {
                         .require(
                                 "Site " + now.name() + " is the primary now. After failback, clients must write here.");
             }
-            answer.print(out, client, SiteCalls.failBack(),
-                    proof -> text(proof) + "this site is now the primary; send the clients here\n");
+            String compared = client.json(SiteCalls.failBack());
+            String warnings = SiteSettingsCommand.problems(client) + SiteSettingsCommand.claims(client);
+            answer.print(out, compared, ProofAnswer.class,
+                    proof -> text(proof) + "this site is now the primary; send the clients here\n" + warnings);
         }
         return ExitCode.DONE;
     }
@@ -291,7 +302,8 @@ final class SiteCommand {
     @Command(name = "drill", description = {
             "Tests whether the secondary is ready for a failover, and prints a report. Run it at either site.",
             "The secondary writes to copies of its metadata and verifies the checksums of sample objects in"
-                    + " each bucket. Replication continues. The exit code is 4 if data would be missing."}, footer = {
+                    + " each bucket. It checks storage policies and settings, and writes a test object to each target."
+                    + " Replication continues. The exit code is 4 if anything would be missing or would not work."}, footer = {
                             "%nExample:", "  spillway site drill --json > drill.json"})
     int drill(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
@@ -311,8 +323,7 @@ final class SiteCommand {
                 !bucket.problems().isEmpty() ? "see below" : bucket.tried() ? "yes" : "not tried", bucket.read(),
                 bucket.bytes()));
         text.append(table);
-        drill.buckets().forEach(bucket -> bucket.problems()
-                .forEach(problem -> text.append(bucket.name()).append(": ").append(problem).append('\n')));
+        drill.findings().forEach(problem -> text.append(problem).append('\n'));
         return text.toString();
     }
 
@@ -321,6 +332,7 @@ final class SiteCommand {
     int remove(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Replication will end, and this site will accept writes independently."
+                    + " A secondary pauses the policies that it has received."
                     + reliedOn(client.call(SiteCalls.status())));
             client.execute(SiteCalls.remove());
         }

@@ -76,6 +76,7 @@ public final class SpillwayCommand {
 
     private static CommandLine site(PrintWriter out) {
         return new CommandLine(new SiteCommand(out)).addSubcommand(new LeftBehindCommand(out))
+                .addSubcommand(new SiteSettingsCommand(out))
                 .addSubcommand(new RentedSiteCommands.LaunchCommand(out))
                 .addSubcommand(new RentedSiteCommands.StartCommand(out))
                 .addSubcommand(new RentedSiteCommands.StopCommand(out))

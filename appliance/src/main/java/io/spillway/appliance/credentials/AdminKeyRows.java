@@ -8,10 +8,12 @@ import java.util.TreeMap;
 
 import io.spillway.cluster.account.SealedTexts;
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
+import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.membership.ClusterMembership;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +56,11 @@ public final class AdminKeyRows implements AdminKeys.Store {
             keys.putAll(file.read());
         }
         return keys;
+    }
+
+    @Override
+    public boolean isReplica(String name) {
+        return new SyncRecord(directory, NamespaceName.DEFAULT).isIdle(StateKind.ADMIN_KEYS, name);
     }
 
     @Override

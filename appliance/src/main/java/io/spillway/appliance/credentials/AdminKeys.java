@@ -58,6 +58,11 @@ public final class AdminKeys {
 
         Map<String, String> read() throws IOException;
 
+        /** Whether a key came from the primary site, so that one made here replaces it. */
+        default boolean isReplica(String name) {
+            return false;
+        }
+
         /** An empty key is deleted. */
         void write(String name, Optional<String> key) throws IOException;
     }
@@ -206,7 +211,7 @@ public final class AdminKeys {
             throw new IllegalArgumentException(
                     "\"" + name + "\" cannot name an administration key; use up to 64 of a-z 0-9 . _ @ -");
         }
-        if (byDigest().values().stream().anyMatch(entry -> entry.name().equals(name))) {
+        if (!store.isReplica(name) && byDigest().values().stream().anyMatch(entry -> entry.name().equals(name))) {
             throw new IllegalArgumentException(
                     "there is an administration key " + name + " already; delete it first, or choose another name");
         }

@@ -25,6 +25,7 @@ import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.status.TierStatistics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Samples the cluster while this node is the leader, and reads the history. */
 public final class Statistics implements UsageSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
@@ -49,7 +50,8 @@ public final class Statistics implements UsageSource, AutoCloseable {
     private long sampled = System.nanoTime();
 
     /** @param nodes collects the {@link Traffic} of each node */
-    public Statistics(KeptTexts rows, BooleanSupplier leader, Supplier<List<String>> nodes, ClusterView view,
+    public Statistics(KeptTexts rows, UsageLedger ledger, BooleanSupplier leader, Supplier<List<String>> nodes,
+            ClusterView view,
             TierStatistics census, PriceCatalog prices,
             Supplier<Optional<ReplicationLag>> site, Duration rpo, Clock clock) {
         this.leader = leader;
@@ -61,7 +63,7 @@ public final class Statistics implements UsageSource, AutoCloseable {
         this.site = site;
         this.clock = clock;
         series = new TimeSeries(rows);
-        ledger = new UsageLedger(rows);
+        this.ledger = ledger;
         // Counting can take minutes, and must not hold up the samples.
         tasks = List.of(PeriodicTask.diskBound("statistics-count", STEP.dividedBy(2), this::count).start(),
                 PeriodicTask.of("statistics", STEP, this::sample).start());

@@ -13,21 +13,29 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.StateTable;
 import io.spillway.functions.api.UsageSource;
+
 /**
  * Each account's usage by month, in replicated rows (docs/formats/statistics.md). A line's bytes and price hold from its time until
  * the next save, also across an outage, so any node can bring it up to date.
  */
-final class UsageLedger {
+public final class UsageLedger implements StateTable {
     static final String BYTES = "@bytes";
     private static final String BYTE_MONTHS = "+byte-months";
     private static final String ACCRUED = "+cost";
-    private static final String PREFIX = "usage/";
+    private static final String PREFIX = StateKind.USAGE_LEDGER.prefix();
     /** Keeps a row well within a log entry. */
     private static final int PER_ROW = 100;
     private static final int MONTHS = 13;
@@ -42,7 +50,7 @@ final class UsageLedger {
         }
     }
 
-    UsageLedger(KeptTexts rows) {
+    public UsageLedger(KeptTexts rows) {
         this.rows = rows;
     }
 
@@ -69,18 +77,56 @@ final class UsageLedger {
 
     synchronized void save(Instant now, Optional<Map<Item, Sample>> stored) throws ObjectStoreException {
         YearMonth month = monthOf(now);
-        List<Map.Entry<Item, Sample>> lines = List.copyOf(advance(month, now, stored).entrySet());
-        for (int first = 0; first < lines.size(); first += PER_ROW) {
-            List<Map.Entry<Item, Sample>> row = lines.subList(first, Math.min(lines.size(), first + PER_ROW));
-            // A failed write may still apply. Losing requests is better than charging them twice.
-            row.forEach(line -> unsaved.remove(line.getKey()));
-            rows.keep(String.format(Locale.ROOT, "%s%s/%05d", PREFIX, month, first / PER_ROW), row.stream()
-                    .map(line -> line.getKey().text() + "\t" + line.getValue().line())
-                    .collect(Collectors.joining("\n")));
-        }
+        Map<Item, Sample> lines = advance(month, now, stored);
+        // A failed write may still apply. Losing requests is better than charging them twice.
+        store(month, lines, unsaved::remove);
         for (String expired : rows.all(PREFIX + month.minusMonths(MONTHS + 1)).keySet()) {
             rows.forget(expired);
         }
+    }
+
+    private void store(YearMonth month, Map<Item, Sample> lines, Consumer<Item> writing) throws ObjectStoreException {
+        Set<String> surplus = new TreeSet<>(rows.all(PREFIX + month + "/").keySet());
+        int number = 0;
+        for (var row : lines.entrySet().stream().gather(Gatherers.windowFixed(PER_ROW)).toList()) {
+            String name = String.format(Locale.ROOT, "%s%s/%05d", PREFIX, month, number++);
+            row.forEach(line -> writing.accept(line.getKey()));
+            rows.keep(name, row.stream().map(line -> line.getKey().text() + "\t" + line.getValue().line())
+                    .collect(Collectors.joining("\n")));
+            surplus.remove(name);
+        }
+        for (String name : surplus) {
+            rows.forget(name);
+        }
+    }
+
+    @Override
+    public StateKind kind() {
+        return StateKind.USAGE_LEDGER;
+    }
+
+    /** One entry for each month. */
+    @Override
+    public Map<String, String> read(NamespaceName namespace) {
+        Map<String, String> months = new HashMap<>();
+        new TreeMap<>(rows.all(PREFIX)).forEach((row, text) -> kind().rows().partOf(namespace, row, text, rows::find)
+                .ifPresent(lines -> months.merge(namespace.qualify(row.split("/")[1]), lines,
+                        (first, more) -> first + "\n" + more)));
+        return months;
+    }
+
+    /** Replaces the lines of the accounts that the primary has counted. */
+    @Override
+    public synchronized void write(NamespaceName namespace, String id, Optional<String> value)
+            throws ObjectStoreException {
+        YearMonth month = YearMonth.parse(NamespaceName.local(id));
+        Map<Item, Sample> theirs = parse(value.stream());
+        theirs.keySet().removeIf(item -> !namespace.contains(item.account));
+        Set<String> accounts = theirs.keySet().stream().map(Item::account).collect(Collectors.toSet());
+        Map<Item, Sample> lines = load(month);
+        lines.keySet().removeIf(item -> accounts.contains(item.account) && !theirs.containsKey(item));
+        lines.putAll(theirs);
+        store(month, lines, _ -> {});
     }
 
     /** New items come last, so that a line never moves to another row. */
@@ -124,8 +170,12 @@ final class UsageLedger {
     }
 
     private Map<Item, Sample> load(YearMonth month) {
+        return parse(new TreeMap<>(rows.all(PREFIX + month + "/")).values().stream());
+    }
+
+    private static Map<Item, Sample> parse(Stream<String> texts) {
         Map<Item, Sample> lines = new LinkedHashMap<>();
-        new TreeMap<>(rows.all(PREFIX + month + "/")).values().stream().flatMap(String::lines)
+        texts.flatMap(String::lines)
                 .map(line -> line.split("\t"))
                 .forEach(cells -> lines.put(new Item(cells[0], cells[1], cells[2], cells[3]), Sample.parse(cells[4])));
         return lines;

@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.tier.alarm.Alarm;
@@ -70,5 +73,11 @@ final class ClusterAlarms implements Alerts.Source {
                         + ". Start the others or repair the network."
                         + " If they are lost: spillway cluster recover",
                 clock.instant(), 1));
+    }
+
+    @Override
+    public boolean isIdle(String channel) {
+        return new SyncRecord(membership.cluster().directory(), NamespaceName.DEFAULT).isIdle(StateKind.ALERT_CHANNELS,
+                channel);
     }
 }

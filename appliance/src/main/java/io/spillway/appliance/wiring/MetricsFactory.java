@@ -13,6 +13,7 @@ import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.statistics.Statistics;
 import io.spillway.appliance.statistics.Traffic;
+import io.spillway.appliance.statistics.UsageLedger;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -73,9 +74,15 @@ final class MetricsFactory {
     }
 
     @Singleton
-    Statistics statistics(ClusterMembership membership, ClusterView view, TierStatistics census, PriceCatalog prices,
+    UsageLedger ledger(ClusterNode node) {
+        return new UsageLedger(node.directory().texts());
+    }
+
+    @Singleton
+    Statistics statistics(UsageLedger ledger, ClusterMembership membership, ClusterView view, TierStatistics census,
+            PriceCatalog prices,
             SitePairs pairs) {
-        return shutdown.add("statistics", new Statistics(directory.texts(), directory::leads,
+        return shutdown.add("statistics", new Statistics(directory.texts(), ledger, directory::leads,
                 () -> membership.routes().collect(TRAFFIC, ""), view, census, prices,
                 pairs.of(NamespaceName.DEFAULT)::lag, configuration.rpo(), clock));
     }

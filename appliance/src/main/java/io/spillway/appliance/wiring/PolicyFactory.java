@@ -11,7 +11,6 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
-import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.StoredPolicies;
 import io.spillway.tier.alarm.AlarmBook;
@@ -66,7 +65,7 @@ final class PolicyFactory {
         Function<NamespaceName, Set<String>> storagePolicies = namespace -> configuration.store().storagePolicies()
                 .namesIn(directory.namespaces().find(namespace));
         return new PolicyRegistry(records, targets, prices, configuration.s3().storageClasses(), storagePolicies,
-                directory, directory.candidates(), namespace -> directory.site(namespace).map(SealedSite::name), clock);
+                directory, directory.candidates(), clock);
     }
 
     @Singleton

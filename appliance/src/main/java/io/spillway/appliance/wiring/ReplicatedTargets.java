@@ -28,7 +28,13 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
     @Override
     public Map<String, String> fingerprints() {
         return records.list().stream().filter(record -> namespace.contains(record.name()))
+                .filter(record -> !record.settings().containsKey(TargetRequest.REPLICA))
                 .collect(Collectors.toMap(TargetRecord::name, TargetRecord::fingerprint));
+    }
+
+    @Override
+    public boolean hasAny() {
+        return records.list().stream().anyMatch(record -> namespace.contains(record.name()));
     }
 
     @Override

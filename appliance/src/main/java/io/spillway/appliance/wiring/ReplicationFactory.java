@@ -2,30 +2,49 @@ package io.spillway.appliance.wiring;
 
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.statistics.UsageLedger;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
+import io.spillway.cluster.account.SealedTexts;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.registry.SealedSites;
+import io.spillway.cluster.registry.SealedWebhooks;
+import io.spillway.cluster.registry.WebhookTable;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.replication.site.AlarmSink;
 import io.spillway.replication.site.BucketSelector;
+import io.spillway.replication.site.LocalSettings;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.keys.AccountKeys;
+import io.spillway.tiering.policy.LifecyclePauseTable;
 import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyTable;
+import io.spillway.tiering.target.admin.TargetTables;
 import jakarta.inject.Singleton;
 
 /** Assembles replication to a second site. */
@@ -54,7 +73,47 @@ final class ReplicationFactory {
     }
 
     @Singleton
-    SitePairs sitePairs(SealedSites sites, SealedAccessKeys keys, SealedIdentities identities,
+    LocalSettings settings(PolicyRegistry policies, PolicyRecords records, TargetTables targets,
+            SealedWebhooks webhooks, UsageLedger ledger, SealedTexts texts,
+            TieringEngine engine, BackupScheduler backups, Configuration configuration) {
+        List<StateTable> tables = new ArrayList<>(targets.tables());
+        tables.addAll(List.of(new PolicyTable(policies, records, cluster.directory(), clock),
+                new LifecyclePauseTable(records, cluster.directory()), new WebhookTable(webhooks), ledger));
+        return LocalSettings.of(tables, texts, features(configuration), (peer, target) -> {
+            Optional<List<String>> warnings = targets.takeOver(peer, target);
+            if (warnings.isPresent()) {
+                engine.lookAtTargetsSoon();
+                try {
+                    var _ = backups.begin(target);
+                } catch (TierException e) {
+                    return Stream
+                            .concat(warnings.get().stream(),
+                                    Stream.of(
+                                            "target " + target + " has no backup of this site yet: " + e.getMessage()))
+                            .toList();
+                }
+            }
+            return warnings.orElse(List.of());
+        });
+    }
+
+    /** The configuration keys without which clients of the primary would be refused, or less protected, after a failover. */
+    private static Set<String> features(Configuration configuration) {
+        Map<String, Boolean> on = new HashMap<>(Map.of("sso.oidc", configuration.sso().oidc().isPresent(), "sso.ldap",
+                configuration.sso().ldap().isPresent(),
+                "swift.address", configuration.swift().address().isPresent(), "swift.keystone.url",
+                configuration.swift().keystone().isPresent(),
+                "encryption.always", configuration.encryption().always(), "encryption.vault.address",
+                configuration.encryption().vault().isPresent(),
+                "s3.domain", configuration.s3().domain().isPresent(), "functions.allowed-hosts",
+                !configuration.functionHosts().isEmpty()));
+        configuration.s3().storageClasses().keySet().forEach(name -> on.put("s3.storage-classes." + name, true));
+        on.values().removeIf(set -> !set);
+        return Set.copyOf(on.keySet());
+    }
+
+    @Singleton
+    SitePairs sitePairs(LocalSettings settings, SealedSites sites, SealedAccessKeys keys, SealedIdentities identities,
             SealedFunctions functions,
             TargetRecords targets, AccountKeys accountKeys, TieringEngine engine,
             PolicyRegistry policies,
@@ -63,7 +122,8 @@ final class ReplicationFactory {
                 namespace -> new SiteContext(cluster, cluster.reader(above.clientReads()), sites.in(namespace), keys,
                         identities, functions,
                         new ReplicatedTargets(namespace, targets, accountKeys, above.backgroundReads(), engine),
-                        identity.cluster(), chosenBy(policies), alarms(namespace, alarms), membership::askForSite,
+                        settings, identity.cluster(), chosenBy(policies), alarms(namespace, alarms),
+                        membership::askForSite,
                         clock,
                         random, configuration.rpo())));
         membership.sitesAnsweredBy(pairs::answerForOther);

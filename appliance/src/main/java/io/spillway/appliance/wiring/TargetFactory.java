@@ -20,6 +20,7 @@ import io.spillway.tiering.target.TargetProviders;
 import io.spillway.tiering.target.admin.Evacuations;
 import io.spillway.tiering.target.admin.TargetAdministration;
 import io.spillway.tiering.target.admin.TargetReferences;
+import io.spillway.tiering.target.admin.TargetTables;
 import jakarta.inject.Singleton;
 
 /** Assembles the targets and their administration. */
@@ -81,5 +82,11 @@ final class TargetFactory {
     @Singleton
     Evacuations evacuations(TargetAdministration administration, PolicyRegistry policies, TieringEngine engine) {
         return new Evacuations(administration, policies, directory.candidates(), directory.remoteObjects(), engine);
+    }
+
+    @Singleton
+    TargetTables tables(TargetRecords records, TargetProviders providers, TargetAdministration administration,
+            OpenTargets targets) {
+        return new TargetTables(records, providers, administration, targets);
     }
 }

@@ -13,6 +13,7 @@ import io.spillway.appliance.credentials.AccessKeyGenerator;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.statistics.Statistics;
+import io.spillway.appliance.statistics.UsageLedger;
 import io.spillway.appliance.wiring.PartialContext;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.account.Quotas;
@@ -43,7 +44,8 @@ public final class AdminFixture {
         context.getEnvironment()
                 .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();
-        try (var idle = new Statistics(new KeptTexts.InMemoryTexts(), () -> false, List::of, ports.view(),
+        try (var idle = new Statistics(new KeptTexts.InMemoryTexts(), new UsageLedger(new KeptTexts.InMemoryTexts()),
+                () -> false, List::of, ports.view(),
                 tier.census(), tier.prices(), Optional::empty, Duration.ofMinutes(5), ports.clock())) {
             context.registerSingleton(idle);
         }

@@ -32,7 +32,7 @@ class SiteHistoryTest {
         SiteHistory history = new SiteHistory(texts, folder, () -> now);
         for (int i = 0; i < 2 * 24 * 60 * 60; i++) {
             now = BEGINNING.plusSeconds(i);
-            history.note(Optional.of(new ReplicationLag(Duration.ofSeconds(i == 100_000 ? 90 : 1), 0, 0)));
+            history.note(Optional.of(new ReplicationLag(Duration.ofSeconds(i == 100_000 ? 90 : 1), 0, 0, 0)));
         }
 
         List<LagAnswer> lag = history.answer().lag();
@@ -67,7 +67,7 @@ class SiteHistoryTest {
         first.keep(certificate(1, 1));
         for (int seconds = 1; seconds <= 3; seconds++) {
             now = now.plusSeconds(60);
-            (seconds < 3 ? first : second).sample(Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0)),
+            (seconds < 3 ? first : second).sample(Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0, 0)),
                     true);
         }
         assertThat(second.answer().proofs()).containsExactly(certificate(1, 1));

@@ -6,6 +6,7 @@ import java.time.YearMonth;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.functions.api.UsageSource;
 import org.junit.jupiter.api.Test;
@@ -53,5 +54,22 @@ class UsageLedgerTest {
 
         assertThat(ledger.read(APRIL, BEGIN, Optional.empty())).hasSize(250)
                 .allMatch(line -> line.reads() == 6 && line.cost().isEmpty());
+    }
+
+    @Test
+    void aPromotedSiteGoesOnWithThePrimarysLedgerAndKeepsItsOtherNamespaces() throws Exception {
+        var primary = new UsageLedger(rows);
+        var secondary = new UsageLedger(new KeptTexts.InMemoryTexts());
+        Sample copy = new Sample(0, Map.of(UsageLedger.BYTES, 7.0));
+        secondary.save(BEGIN, Optional.of(Map.of(new UsageLedger.Item("lab", "local", "", ""), copy,
+                new UsageLedger.Item("own~lab", "local", "", ""), copy)));
+        primary.save(BEGIN, stored(100));
+        primary.save(BEGIN.plus(Duration.ofDays(15)), stored(300));
+
+        secondary.write(NamespaceName.DEFAULT, "2027-04",
+                Optional.of(primary.read(NamespaceName.DEFAULT).get("2027-04")));
+
+        assertThat(secondary.read(APRIL, BEGIN.plus(Duration.ofDays(40)), Optional.empty()))
+                .map(line -> line.account() + " " + line.byteMonths()).containsExactly("lab 200.0", "own~lab 7.0");
     }
 }

@@ -49,7 +49,6 @@ class PolicySchedulerTest {
         var candidates = (Candidates) Proxy.newProxyInstance(Candidates.class.getClassLoader(),
                 new Class<?>[]{Candidates.class}, (_, _, _) -> false);
         var policies = new PolicyRegistry(records, null, null, Map.of(), _ -> Set.of(), null, candidates,
-                _ -> Optional.empty(),
                 Clock.systemUTC());
         try (var runs = new PolicyScheduler(null, policies, records, Clock.systemUTC(), () -> true)) {
             runs.start();

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 import io.spillway.appliance.statistics.Statistics;
+import io.spillway.appliance.statistics.UsageLedger;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -173,7 +174,8 @@ class TargetBudgetTest {
                 """);
         NodeIdentity identity = NodeIdentity.fresh(clock);
         try (TierOnDisk node = TierOnDisk.open(folder, identity, clock);
-                var statistics = new Statistics(node.engine().texts(), () -> false, List::of, node.view(identity),
+                var statistics = new Statistics(node.engine().texts(), new UsageLedger(node.engine().texts()),
+                        () -> false, List::of, node.view(identity),
                         node.routes().census(), node.routes().prices(), Optional::empty, Duration.ZERO,
                         clock)) {
             add(node, Map.of());

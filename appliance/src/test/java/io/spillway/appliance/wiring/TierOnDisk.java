@@ -80,6 +80,7 @@ import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.replication.SitePair;
+import io.spillway.replication.site.LocalSettings;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.ReplicationLag;
 import io.spillway.tier.alarm.AlarmBook;
@@ -257,7 +258,7 @@ public final class TierOnDisk implements AutoCloseable {
                 routes.policies(), routes.engine(), routes.moves(), routes.census(), routes.backups(),
                 routes.webhooks(), routes.alerts(), routes.transfers().jobs(), Map::of,
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
-                () -> Map.of("requests", 0L), _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0)),
+                () -> Map.of("requests", 0L), _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0, 0)),
                 cluster.directory().namespaces(),
                 cluster.directory().levels(),
                 Clock.systemUTC())).withGroups(cluster.directory().groups(), cluster.conscience()::reaches);
@@ -275,7 +276,7 @@ public final class TierOnDisk implements AutoCloseable {
                 beans.getBean(SealedFunctions.class),
                 new ReplicatedTargets(NamespaceName.DEFAULT, beans.getBean(TargetRecords.class), routes().keys(),
                         beans.getBean(BackReferences.class).backgroundReads(), routes().engine()),
-                self, (_, _, _) -> false,
+                LocalSettings.NONE, self, (_, _, _) -> false,
                 ReplicationFactory.alarms(NamespaceName.DEFAULT, routes().engine().alarmBook()), _ -> {
                     throw new IOException("there is no other node");
                 }, clock, new SecureRandom(), Duration.ofMinutes(5))));

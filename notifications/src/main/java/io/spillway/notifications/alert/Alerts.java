@@ -20,6 +20,7 @@ import io.spillway.notifications.alert.DeliveryLog.Delivery;
 import io.spillway.tier.alarm.Alarm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * Sends each channel the difference between the current alarms and those it has been sent. There is no queue: a failed message
  * is composed again a minute later.
@@ -48,6 +49,11 @@ public final class Alerts {
 
         /** Present if the quorum is lost and this node is the one to report it. */
         Optional<Alarm> lostQuorum();
+
+        /** Whether a channel is the primary's, and waits here for a promotion. */
+        default boolean isIdle(String channel) {
+            return false;
+        }
     }
 
     /** A channel without its secrets. The problem is empty if the last attempt succeeded. */
@@ -99,7 +105,8 @@ public final class Alerts {
 
     /** Sends what is due. Calls must not overlap. */
     public void check() throws ObjectStoreException {
-        List<AlertChannel> open = channels.names().stream().flatMap(name -> channels.find(name).stream()).toList();
+        List<AlertChannel> open = channels.names().stream().filter(name -> !source.isIdle(name))
+                .flatMap(name -> channels.find(name).stream()).toList();
         if (open.isEmpty()) {
             alarms.causes.reset();
             return;

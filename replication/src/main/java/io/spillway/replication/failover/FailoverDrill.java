@@ -22,6 +22,7 @@ import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.replication.settings.SettingsReplica;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.BucketDrill;
 import io.spillway.replication.status.DrillReport;
@@ -40,11 +41,13 @@ public final class FailoverDrill {
 
     private final SiteContext members;
     private final DirectoryEngine directory;
+    private final SettingsReplica settings;
     private final Executor threads;
     private long number;
     private Optional<DrillReport> last = Optional.empty();
 
-    public FailoverDrill(SiteContext members, Executor threads) {
+    public FailoverDrill(SiteContext members, SettingsReplica settings, Executor threads) {
+        this.settings = settings;
         this.members = members;
         this.directory = members.node().directory();
         this.threads = threads;
@@ -76,9 +79,10 @@ public final class FailoverDrill {
             buckets.add(look(container, buckets.size() < BUCKETS));
         }
         buckets.sort((one, other) -> one.name().compareTo(other.name()));
+        List<String> problems = settings.drill();
         return new DrillReport(begun, complete, Duration.between(begun, members.clock().instant()),
                 (int) members.keys().list().stream().filter(key -> members.namespace().contains(key.account())).count(),
-                buckets);
+                buckets, Optional.of(problems));
     }
 
     private BucketDrill look(ContainerEntry container, boolean isTried) {
@@ -94,6 +98,10 @@ public final class FailoverDrill {
             }
             if (standing.late() > 0) {
                 problems.add(standing.late() + " objects have not come; spillway site status names them");
+            }
+            if (!stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER)) {
+                members.node().arriving().refusalOfWrites(container)
+                        .ifPresent(why -> problems.add("it would refuse writes: " + why));
             }
             if (isTried) {
                 takesWrites = !stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER);

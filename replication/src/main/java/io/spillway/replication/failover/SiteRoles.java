@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
@@ -19,6 +20,7 @@ import io.spillway.replication.protocol.Message.Answered;
 import io.spillway.replication.protocol.Message.Finding;
 import io.spillway.replication.protocol.Message.Terms;
 import io.spillway.replication.protocol.Message.Wish;
+import io.spillway.replication.settings.TargetClaims;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.VerificationReport;
@@ -50,6 +52,7 @@ public final class SiteRoles {
     private final DirectoryStream stream;
     private final Replicator replicator;
     private final DivergentWrites leftBehind;
+    private final TargetClaims claims;
     private final Duration silence;
     private final Instant sure;
     private volatile boolean greeted;
@@ -73,12 +76,13 @@ public final class SiteRoles {
      * @param doubt for how long it is not sure that the roles are as they were, unless the other site is heard before
      */
     public SiteRoles(SiteContext members, Site site, Replicator replicator, DivergentWrites leftBehind,
-            Duration silence, Duration doubt) {
+            TargetClaims claims, Duration silence, Duration doubt) {
         this.members = members;
         this.sites = members.sites();
         this.stream = members.node().directory().stream();
         this.replicator = replicator;
         this.leftBehind = leftBehind;
+        this.claims = claims;
         this.silence = silence;
         this.sure = members.clock().instant().plus(doubt);
         this.settled = doubt.isZero();
@@ -150,6 +154,7 @@ public final class SiteRoles {
                     ? reason
                     : "the other site answered " + answer);
         }
+        replicator.levelThere(other.level().orElse(FormatLevel.BASE.number()));
         othersEpoch = other.epoch();
         otherFollows = other.role() == Role.FOLLOWS;
         otherWrites = other.role() == Role.WRITES;
@@ -219,6 +224,7 @@ public final class SiteRoles {
         if (epoch <= site().epoch()) {
             return;
         }
+        claims.promoting(epoch);
         settled = false;
         sites.change(same -> same.in(Role.WRITES, epoch));
         greeted = true;
@@ -370,7 +376,11 @@ public final class SiteRoles {
     public Site promote(boolean lost) throws IOException {
         requireNotRestored();
         if (lost) {
-            choose(isTalking());
+            try {
+                choose(isTalking());
+            } catch (ObjectStoreException e) {
+                throw new IOException(e.getMessage(), e);
+            }
         } else {
             requireFollows();
         }
@@ -408,6 +418,7 @@ public final class SiteRoles {
             }
             writing = writing();
         }
+        claims.await(writing.get());
         return writing.get();
     }
 
@@ -433,22 +444,19 @@ public final class SiteRoles {
         return talking;
     }
 
-    private synchronized void choose(boolean otherTalks) throws IOException {
+    private synchronized void choose(boolean otherTalks) throws IOException, ObjectStoreException {
         Site site = site();
         // The other site may have taken an offer up that this one knows nothing more of.
         long next = Math.max(site.epoch() + (offered ? 1 : 0), othersEpoch) + 1;
         if (site.role() == Role.WRITES) {
             // The other site may have been chosen too. This one is chosen now, and that one follows when it is back.
+            claims.promoting(next);
             sites.change(same -> same.in(Role.WRITES, next));
             greeted = true;
         } else if (otherTalks && !otherFollows) {
             throw new IOException("the other site answers; without --lost, a planned failover loses no data");
         } else {
-            try {
-                takeOver(next);
-            } catch (ObjectStoreException e) {
-                throw new IOException(e.getMessage(), e);
-            }
+            takeOver(next);
         }
     }
 

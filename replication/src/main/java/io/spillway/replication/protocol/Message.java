@@ -68,6 +68,7 @@ import io.spillway.replication.status.VerificationReport;
         @JsonSubTypes.Type(value = Message.SettleChanges.class, name = "settle-changes"),
         @JsonSubTypes.Type(value = Message.LookAtCopies.class, name = "look-at-copies"),
         @JsonSubTypes.Type(value = Message.Copies.class, name = "copies"),
+        @JsonSubTypes.Type(value = Message.Settings.class, name = "settings"),
         @JsonSubTypes.Type(value = Message.Failed.class, name = "failed")})
 public sealed interface Message {
     /** What the writing site says. */
@@ -134,10 +135,12 @@ public sealed interface Message {
      * @param strict those in which no change may pass an earlier one
      * @param targetKeys what bytes in targets are encrypted with, if both sites read any
      * @param identities IAM documents by account and ID; absent below format level 24
+     * @param bucketsOnly present if keys, limits and identities travel as {@link Settings}, and are empty here
      */
     record Accounts(Age as, List<SharedKey> keys, Map<String, Map<Limit, Long>> limits, List<ContainerEntry> containers,
             List<ContainerRef> others, List<String> patterns, List<String> strict,
-            Optional<String> targetKeys, Optional<Map<String, Map<String, String>>> identities) implements Said {
+            Optional<String> targetKeys, Optional<Map<String, Map<String, String>>> identities,
+            Optional<Boolean> bucketsOnly) implements Said {
         @Override
         public String toString() {
             return "the accounts as of " + as;
@@ -175,6 +178,8 @@ public sealed interface Message {
 
     /** The rows that the standby needs, in the order in which to send them. */
     record MissingRows(List<String> names) implements Answered {}
+
+    record Settings(SettingsMessage body) implements Said, Answered {}
 
     /** Asks where a container stands. */
     record Where(ContainerRef container) implements OfContainer {}

@@ -53,7 +53,12 @@ public interface LocalTargets {
         }
     };
 
-    /** What each target is, by its name. */
+    /** Whether the namespace has a target, shared or not. */
+    default boolean hasAny() {
+        return !fingerprints().isEmpty();
+    }
+
+    /** What each target is, by its name, except those that only came from the other site: sharing is the operator's choice. */
     Map<String, String> fingerprints();
 
     /** Names of those that are the other site's, and are only read from here. */

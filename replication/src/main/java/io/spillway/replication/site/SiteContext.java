@@ -32,7 +32,8 @@ import io.spillway.cluster.registry.SealedSites.Site;
  */
 public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sites, SealedAccessKeys keys,
         SealedIdentities identities, SealedFunctions functions,
-        LocalTargets targets, ClusterId self, BucketSelector choice, AlarmSink alarms, LeaderRelay leader, Clock clock,
+        LocalTargets targets, LocalSettings settings, ClusterId self, BucketSelector choice, AlarmSink alarms,
+        LeaderRelay leader, Clock clock,
         SecureRandom random, Duration rpo) {
     /** The namespace of this pairing. Nothing of another is sent, accepted or fenced. */
     public NamespaceName namespace() {

@@ -3,6 +3,8 @@ package io.spillway.replication.status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The result of a failover drill at the secondary.
@@ -10,9 +12,20 @@ import java.util.List;
  * @param complete up to which time it had everything but what was late
  * @param took how long the drill took
  * @param keys access keys that clients could use
+ * @param problems with settings and targets; a site below format level 25 sends none
  */
-public record DrillReport(Instant at, Instant complete, Duration took, long keys, List<BucketDrill> buckets) {
+public record DrillReport(Instant at, Instant complete, Duration took, long keys, List<BucketDrill> buckets,
+        Optional<List<String>> problems) {
     public boolean holds() {
-        return buckets.stream().allMatch(bucket -> bucket.problems().isEmpty());
+        return problems.orElse(List.of()).isEmpty() && buckets.stream().allMatch(bucket -> bucket.problems().isEmpty());
+    }
+
+    /** @param all whether each difference is a problem, and not only the blocking ones */
+    public DrillReport with(List<SettingDifference> differences, boolean all) {
+        return new DrillReport(at, complete, took, keys, buckets,
+                Optional.of(Stream.concat(problems.orElse(List.of()).stream(),
+                        differences.stream().filter(difference -> all || difference.blocking())
+                                .map(SettingDifference::toString))
+                        .toList()));
     }
 }

@@ -8,5 +8,6 @@ import java.time.Duration;
  * @param behind how much time the site that follows lacks
  * @param late objects whose bytes are missing there, as far as they are known
  * @param left divergent objects and metadata changes; at the primary, those of both sites
+ * @param settings that a failover would lose
  */
-public record ReplicationLag(Duration behind, long late, long left) {}
+public record ReplicationLag(Duration behind, long late, long left, long settings) {}

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -321,12 +322,18 @@ public final class ChangeReceiver {
         }
     }
 
-    public Message.Answered take(Message.Accounts accounts) {
+    /** Below format level 25: the accounts whose keys, identities and functions are the primary's. */
+    public Predicate<AccountName> followingAccounts(List<ContainerEntry> coming) {
         Set<AccountName> shared = sharedAccounts();
-        accounts.containers().forEach(container -> shared.add(container.account()));
-        keys.takeOver(accounts.keys(),
-                account -> shared.contains(account)
-                        || (namespace.contains(account) && directory.containersOf(account).isEmpty()));
+        coming.forEach(container -> shared.add(container.account()));
+        return account -> shared.contains(account)
+                || (namespace.contains(account) && directory.containersOf(account).isEmpty());
+    }
+
+    public Message.Answered take(Message.Accounts accounts) {
+        if (accounts.bucketsOnly().isEmpty()) {
+            keys.takeOver(accounts.keys(), followingAccounts(accounts.containers()));
+        }
         Map<String, String> problems = new TreeMap<>();
         List<String> kept = new ArrayList<>();
         remove(accounts, problems, kept);

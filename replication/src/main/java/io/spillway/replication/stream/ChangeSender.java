@@ -285,7 +285,7 @@ public final class ChangeSender {
         if (pointsToTargets() && !knowsPointers(container, known(container).there())) {
             String name = directory.findContainer(container).map(entry -> entry.name().value())
                     .orElse(container.value());
-            OfBucket _ = compare(container, name);
+            OfBucket _ = compare(container, name, /* withReads= */ false);
         }
     }
 
@@ -305,7 +305,7 @@ public final class ChangeSender {
     }
 
     /** Compares a container with the other site's, and lists there again what differs. Nobody else sends it meanwhile. */
-    OfBucket compare(ContainerRef container, String name) throws IOException, ObjectStoreException {
+    OfBucket compare(ContainerRef container, String name, boolean withReads) throws IOException, ObjectStoreException {
         // Equal ciphertext is useless to a secondary that has lost a key file.
         shared.tellKeys();
         Optional<Mark> after = Optional.empty();
@@ -327,7 +327,10 @@ public final class ChangeSender {
                             + " although it was sent again, which is a bug; please report it");
                 }
             }
-            if (points && pair.equal() && pair.pointsToMore()) {
+            boolean lacksExemptions = levelThere >= FormatLevel.V25.number()
+                    && (!pair.here.exemptions().equals(pair.there.exemptions())
+                            || withReads && !pair.here.reads().equals(pair.there.reads()));
+            if (pair.equal() && (lacksExemptions || points && pair.pointsToMore())) {
                 listAgain(container, after.isPresent() ? after : first(container), pair.here.stretch().last());
             }
             slots += pair.here.slots();

@@ -65,6 +65,12 @@ public final class FunctionSync {
         next = rows.isEmpty() ? Optional.empty() : Optional.of(new Message.Functions(sent.as(), sent.digests(), rows));
     }
 
+    /** From format level 25, functions travel with the other settings. */
+    synchronized void end() {
+        next = Optional.empty();
+        problem = Optional.empty();
+    }
+
     boolean isSending() {
         return next.isPresent();
     }

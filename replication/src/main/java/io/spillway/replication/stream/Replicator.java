@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -37,6 +38,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.protocol.Message.Answered;
+import io.spillway.replication.settings.SettingsSync;
 import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.BucketProgress;
@@ -66,6 +68,8 @@ public final class Replicator implements AutoCloseable {
     private final Backfill retrieval;
     private final SharedTargetSync targets;
     private final FunctionSync functions;
+    private final SettingsSync settings;
+    private final AtomicBoolean sendsExemptions = new AtomicBoolean();
     private final ReplicatedBuckets chosen;
     private boolean looked;
     private final Duration silence;
@@ -91,7 +95,8 @@ public final class Replicator implements AutoCloseable {
     private Instant toldAt = Instant.EPOCH;
     private boolean troubled;
 
-    public Replicator(SiteContext members, Link link, ChangeReceiver receiver, ChangeSender.Timeouts timeouts,
+    public Replicator(SiteContext members, Link link, ChangeReceiver receiver, SettingsSync settings,
+            ChangeSender.Timeouts timeouts,
             ExecutorService threads) {
         this.members = members;
         this.threads = threads;
@@ -99,6 +104,7 @@ public final class Replicator implements AutoCloseable {
         this.directory = members.node().directory();
         this.stream = directory.stream();
         this.link = link;
+        this.settings = settings;
         this.chosen = new ReplicatedBuckets(members, this::end);
         this.targets = new SharedTargetSync(members.targets(), link);
         this.functions = new FunctionSync(members.functions(), link);
@@ -120,6 +126,7 @@ public final class Replicator implements AutoCloseable {
     public void levelThere(int level) {
         levelThere = level;
         sender.levelThere(level);
+        settings.levelThere(level);
         targets.levelThere(level);
     }
 
@@ -145,6 +152,10 @@ public final class Replicator implements AutoCloseable {
                     targets.mark(), accounts.level());
             toldAt = now;
         }
+        settings.step(site);
+        if (settings.owesExemptions() && sendsExemptions.compareAndSet(false, true)) {
+            threads.execute(() -> sendExemptions(site));
+        }
         functions.step();
         if (!looked) {
             chosen.containers().forEach(container -> retrieval.look(container.ref()));
@@ -164,9 +175,22 @@ public final class Replicator implements AutoCloseable {
         return due.values().stream().min(Comparator.naturalOrder()).orElse(now);
     }
 
+    /** A comparison lists again what differs. */
+    private void sendExemptions(Site site) {
+        try {
+            var _ = verify(site);
+            settings.sentExemptions();
+        } catch (IOException | ObjectStoreException e) {
+            LOG.warn("The secondary still lacks exemptions of older objects; retrying: {}", e.getMessage());
+            boolean _ = Intervals.sleep(HOPELESS);
+        } finally {
+            sendsExemptions.set(false);
+        }
+    }
+
     /** Whether the last round found nothing to send, so that there is nothing to do until something changes. */
     public boolean isQuiet() {
-        return behind.isEmpty() && !isTroubled() && !functions.isSending();
+        return behind.isEmpty() && !isTroubled() && !functions.isSending() && !settings.isSending();
     }
 
     private boolean isTroubled() {
@@ -259,7 +283,8 @@ public final class Replicator implements AutoCloseable {
 
     /** Clients wait while the writes go over, so nothing but the latest changes may be left to send. */
     public boolean isReady(Instant complete) throws ObjectStoreException {
-        return !functions.isSending() && complete.plus(silence).isAfter(members.clock().instant())
+        return !functions.isSending() && !settings.isSending() && !settings.owesExemptions()
+                && complete.plus(silence).isAfter(members.clock().instant())
                 && unsettled().stream()
                         .allMatch(container -> Optional.ofNullable(sender.progress().get(container))
                                 .filter(progress -> progress.there().whole()).isPresent());
@@ -289,11 +314,12 @@ public final class Replicator implements AutoCloseable {
             }
         }
         Set<ContainerRef> left = unsettled();
-        while (!left.isEmpty() || functions.isSending()) {
+        while (!left.isEmpty() || functions.isSending() || settings.isSending()) {
             if (members.clock().instant().isAfter(end)) {
                 throw new IOException("the other site did not get everything in time");
             }
             left.forEach(this::send);
+            settings.step(site);
             functions.step();
             if (!Intervals.sleep(Intervals.PAUSE)) {
                 throw new IOException("the appliance stops");
@@ -342,7 +368,7 @@ public final class Replicator implements AutoCloseable {
         for (AccountName account : members.accounts()) {
             limits.put(account.value(), directory.ownLimits(account));
             for (ContainerEntry container : directory.containersOf(account)) {
-                // Policies are each site's own. What came from the other site goes back there until somebody here chooses.
+                // What came from the other site goes back there until somebody here chooses.
                 if (isDamaged(container)) {
                     // The other site keeps its copy, and the remaining buckets are not held up.
                     others.add(container.ref());
@@ -361,14 +387,23 @@ public final class Replicator implements AutoCloseable {
         }
         Predicate<AccountName> shared = account -> there.contains(account)
                 || (members.namespace().contains(account) && directory.containersOf(account).isEmpty());
-        Answered answer = link.say(new Message.Accounts(as, members.keys().share(shared), limits, sent, others,
-                site.buckets(), site.strict(), targets.keysOf(there), members.identities().share(shared)));
+        // Below format level 25, accounts travel with the buckets, and only those that the secondary needs.
+        boolean bucketsOnly = settings.isActive();
+        Answered answer = link.say(new Message.Accounts(as, bucketsOnly ? List.of() : members.keys().share(shared),
+                bucketsOnly ? Map.of() : limits, sent, others,
+                site.buckets(), site.strict(), targets.keysOf(there),
+                bucketsOnly ? Optional.empty() : members.identities().share(shared),
+                Optional.of(true).filter(_ -> bucketsOnly)));
         if (!(answer instanceof Message.Adopted(Map<String, String> troubles, List<String> kept, List<ContainerRef> copied))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
                     : "the other site answered " + answer);
         }
-        if (levelThere >= FormatLevel.V24.number() && directory.levels().current().isAtLeast(FormatLevel.V24)) {
+        // Holds, pauses and functions are there before the objects that they guard.
+        settings.compare(site);
+        if (bucketsOnly) {
+            functions.end();
+        } else if (levelThere >= FormatLevel.V24.number() && directory.levels().current().isAtLeast(FormatLevel.V24)) {
             functions.begin(as, shared);
         }
         for (ContainerEntry container : sent) {
@@ -458,7 +493,8 @@ public final class Replicator implements AutoCloseable {
                 if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                     awaitTurn(container.ref());
                     try {
-                        buckets.add(sender.compare(container.ref(), container.name().value()));
+                        buckets.add(
+                                sender.compare(container.ref(), container.name().value(), settings.owesExemptions()));
                     } finally {
                         sending.remove(container.ref());
                     }

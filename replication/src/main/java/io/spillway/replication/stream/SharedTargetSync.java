@@ -25,6 +25,8 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     private volatile Set<AccountName> accounts = Set.of();
     private volatile Optional<String> keys = Optional.empty();
     private volatile boolean takesSseKeys;
+    /** Such a secondary tiers to this site's targets after a promotion, under the same recovery key. */
+    private volatile boolean takesTargets;
 
     SharedTargetSync(LocalTargets own, Link link) {
         this.own = own;
@@ -45,13 +47,16 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     }
 
     private Optional<String> currentKeys() throws IOException {
-        String ofTargets = both().filter(both -> !both.isEmpty()).isPresent() ? own.keys(accounts) : "";
+        String ofTargets = takesTargets && own.hasAny() || both().filter(both -> !both.isEmpty()).isPresent()
+                ? own.keys(accounts)
+                : "";
         String all = ofTargets + "\n" + (takesSseKeys ? own.sseKeys(accounts) : "");
         return Optional.of(all.strip()).filter(text -> !text.isEmpty());
     }
 
     void levelThere(int level) {
         takesSseKeys = level >= FormatLevel.V24.number();
+        takesTargets = level >= FormatLevel.V25.number();
     }
 
     /** Tells the keys of now from others, without a call. */

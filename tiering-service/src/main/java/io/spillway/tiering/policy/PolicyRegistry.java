@@ -18,8 +18,12 @@ import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.cluster.directory.SealedSite;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
@@ -45,7 +49,7 @@ public final class PolicyRegistry implements PolicyVersions {
     private final PriceCatalog prices;
     private final Map<String, String> storageClasses;
     private final BucketLifecycles lifecycles;
-    private final Function<NamespaceName, Optional<String>> otherSite;
+    private final DirectoryEngine directory;
     private final PolicyCompiler compiler;
     /** The newest version of each policy that was asked for: as many as there are policies. */
     private final Map<String, PolicyVersion> compiled = new ConcurrentHashMap<>();
@@ -54,15 +58,12 @@ public final class PolicyRegistry implements PolicyVersions {
     /**
      * @param storageClasses the targets that stand for storage classes of S3, by the name of the class
      * @param storagePolicies that rules may name
-     * @param otherSite its name, if there is one
      */
     public PolicyRegistry(PolicyRecords records, TargetRecords targets, PriceCatalog prices,
             Map<String, String> storageClasses, Function<NamespaceName, Set<String>> storagePolicies,
-            ContainerEntries containers,
-            Candidates candidates,
-            Function<NamespaceName, Optional<String>> otherSite, Clock clock) {
-        this.otherSite = otherSite;
-        this.lifecycles = new BucketLifecycles(containers, candidates, this, records, clock);
+            DirectoryEngine directory, Candidates candidates, Clock clock) {
+        this.directory = directory;
+        this.lifecycles = new BucketLifecycles(directory, candidates, this, records, clock);
         this.storageClasses = Map.copyOf(storageClasses);
         this.compiler = new PolicyCompiler(targets, storagePolicies);
         this.records = records;
@@ -104,7 +105,31 @@ public final class PolicyRegistry implements PolicyVersions {
         PolicyVersion version = new PolicyVersion(policy, record.number());
         compiled.put(policy.name(), version);
         frozen.remove(policy.name());
+        // Only idle policies of the primary can overlap, and this site's own wins.
+        overlapping(policy).forEach(this::remove);
         return version;
+    }
+
+    /** Puts the other site's policy in force. If this site refuses its text, it is frozen and still holds its buckets. */
+    synchronized void adopt(String name, String text) throws StateTable.Overridden {
+        SyncRecord sync = sync(name);
+        for (String other : overlapping(
+                compiler.reread(new PolicyRecord(name, 0, text, Instant.EPOCH), prices).policy())) {
+            // One that is replicated itself is about to change or go.
+            if (!sync.isShared(StateKind.POLICIES, other)) {
+                throw new StateTable.Overridden(
+                        "the other site's own policy " + other + " governs some of its buckets");
+            }
+        }
+        frozen.remove(name);
+        compiled.put(name, compile(records.register(name, text)));
+    }
+
+    private List<String> overlapping(Policy policy) {
+        return inForce().stream().map(PolicyVersion::policy)
+                .filter(other -> !other.name().equals(policy.name())
+                        && policy.applies().overlapWith(other.applies()).isPresent())
+                .map(Policy::name).toList();
     }
 
     /** The version that a text would be, for a plan that changes nothing. */
@@ -141,19 +166,32 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** The name of the other site, if there is one. */
     public Optional<String> otherSite(NamespaceName namespace) {
-        return otherSite.apply(namespace);
+        return directory.site(namespace).map(SealedSite::name);
+    }
+
+    private SyncRecord sync(String policy) {
+        return new SyncRecord(directory, NamespaceName.of(policy));
+    }
+
+    /** A policy that came from the other site names this one. It keeps the buckets replicated after a promotion. */
+    private boolean meansPair(Policy policy, String named, String otherSite) {
+        return named.equals(otherSite) || sync(policy.name()).find(SyncRecord.OWN_NAME).equals(Optional.of(named));
+    }
+
+    private boolean replicatesTo(Policy policy, String site) {
+        return policy.replicate().filter(named -> meansPair(policy, named, site)).isPresent();
     }
 
     /** Whether the policy of a bucket has this site get it. */
     public boolean isReplicated(String account, String container, String site) {
-        return governing(account, container).flatMap(version -> version.policy().replicate()).filter(site::equals)
+        return governing(account, container).filter(version -> replicatesTo(version.policy(), site))
                 .isPresent();
     }
 
     /** Whether its policy also has that site get each change in order. */
     public boolean isStrict(String account, String container, String site) {
         return governing(account, container).map(PolicyVersion::policy)
-                .filter(policy -> policy.strict() && policy.replicate().filter(site::equals).isPresent()).isPresent();
+                .filter(policy -> policy.strict() && replicatesTo(policy, site)).isPresent();
     }
 
     private Optional<String> strangeSite(Policy policy) {
@@ -165,7 +203,8 @@ public final class PolicyRegistry implements PolicyVersions {
             }
         }
         Optional<String> known = named.isEmpty() ? Optional.empty() : otherSite(NamespaceName.of(policy.name()));
-        return named.keySet().stream().filter(site -> !known.equals(Optional.of(site))).findFirst()
+        return named.keySet().stream().filter(site -> known.filter(other -> meansPair(policy, site, other)).isEmpty())
+                .findFirst()
                 .map(site -> "policy %s says %s, and there is no site %s; ".formatted(policy.name(), named.get(site),
                         site)
                         + known.map(other -> "the other site is called " + other)
@@ -181,8 +220,10 @@ public final class PolicyRegistry implements PolicyVersions {
         }
         for (PolicyRecord other : records.list()) {
             Optional<Scope.Overlap> meet = other.policy().equals(policy.name())
-                    ? Optional.empty()
-                    : newest(other.policy()).flatMap(known -> policy.applies().overlapWith(known.policy().applies()));
+                    || sync(other.policy()).isIdle(StateKind.POLICIES, other.policy())
+                            ? Optional.empty()
+                            : newest(other.policy())
+                                    .flatMap(known -> policy.applies().overlapWith(known.policy().applies()));
             if (meet.isPresent()) {
                 return Optional
                         .of("policy %s would govern buckets %s of account %s, and policy %s, version %d, governs %s"

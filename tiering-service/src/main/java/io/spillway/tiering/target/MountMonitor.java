@@ -74,7 +74,8 @@ public final class MountMonitor implements AutoCloseable {
     }
 
     private void look() throws ExecutionException, InterruptedException, ObjectStoreException {
-        List<TargetRecord> folders = records.list().stream().filter(TargetProviders::isFolder).toList();
+        List<TargetRecord> folders = records.list().stream().filter(TargetProviders::isFolder)
+                .filter(target -> !TargetRequest.isIdle(target)).toList();
         long lacks = count(folders);
         if (lacks != toldBy(self)) {
             directory.texts().keep(LACKS + self, String.valueOf(lacks));

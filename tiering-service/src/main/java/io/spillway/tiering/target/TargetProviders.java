@@ -85,7 +85,7 @@ public final class TargetProviders {
                 .collect(Collectors.toMap(Map.Entry::getKey, secret -> secret.getValue().reveal())));
     }
 
-    static boolean isFolder(TargetRecord target) {
+    public static boolean isFolder(TargetRecord target) {
         return target.kind().equals("directory");
     }
 

@@ -40,6 +40,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     static final String PACK_SIZE = "pack-size";
     static final String PACK_OBJECTS = "pack-objects";
     public static final String ACCOUNTS = "accounts";
+    /** Marks a target that came from the other site. No pointers into it are replicated. */
+    public static final String REPLICA = "replica";
     private static final String ALL_ACCOUNTS = "*";
     /** Those that every type of target has. */
     private static final Set<String> COMMON = Set.of(ENCRYPTION, COMPRESSION, TargetOptions.LAYOUT, PACK_SIZE,
@@ -76,6 +78,11 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             }
         });
         return new TargetRequest(name, type, all, secrets);
+    }
+
+    /** Whether a target came from the other site and was never taken over, so that nothing here points to it. */
+    public static boolean isIdle(TargetRecord target) {
+        return target.settings().containsKey(REPLICA) && target.ownerEpoch() == 0;
     }
 
     /** Without the rate limits, which are not the provider's concern. */

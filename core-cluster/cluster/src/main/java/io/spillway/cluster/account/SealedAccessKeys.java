@@ -275,30 +275,43 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
      * @param accounts whose keys come from there; those of others stay as they are
      */
     public synchronized void takeOver(List<SharedKey> others, Predicate<AccountName> accounts) {
-        Map<String, SharedKey> wanted = new HashMap<>();
-        others.forEach(key -> wanted.put(key.entry().id(), key));
-        for (OpenKey known : List.copyOf(keys.now().values())) {
-            String id = known.key.id();
-            SharedKey same = wanted.get(id);
-            if (!id.equals(first) && accounts.test(known.key.account())
-                    && (same == null || !same.entry().rights().equals(known.entry.rights())
-                            || !same.entry().expires().equals(known.entry.expires())
-                            || !same.secret().equals(known.key.secret().reveal()))) {
-                removeHere(id);
-            }
+        Set<String> wanted = others.stream().map(key -> key.entry().id()).collect(Collectors.toSet());
+        list().stream().filter(key -> accounts.test(key.account()) && !wanted.contains(key.id()))
+                .forEach(key -> adopt(key.account(), key.id(), Optional.empty()));
+        others.stream().filter(key -> accounts.test(key.entry().account()))
+                .forEach(key -> adopt(key.entry().account(), key.entry().id(), Optional.of(key)));
+    }
+
+    public boolean isRoot(String id) {
+        return id.equals(first);
+    }
+
+    /** Stores or removes a key as the other site has. This site's root key stays as it is. */
+    public synchronized void adopt(AccountName account, String id, Optional<SharedKey> theirs) {
+        if (isRoot(id)) {
+            return;
         }
-        for (SharedKey key : others.stream().filter(other -> accounts.test(other.entry().account())).toList()) {
+        OpenKey known = keys.now().get(id);
+        if (known != null && !account.namespace().contains(known.key.account())) {
+            throw new IllegalArgumentException("another namespace has an access key " + id);
+        }
+        if (known != null && theirs.filter(same -> same.entry().rights().equals(known.entry.rights())
+                && same.entry().expires().equals(known.entry.expires())
+                && same.secret().equals(known.key.secret().reveal())).isEmpty()) {
+            removeHere(id);
+        }
+        theirs.ifPresent(key -> {
             KeyEntry entry = key.entry();
-            if (!keys.now().containsKey(entry.id())) {
-                add(new AccessKey(entry.id(), new Secret(key.secret()), entry.account(), entry.rights()),
-                        entry.expires(), Optional.empty(), Optional.empty());
+            if (!keys.now().containsKey(id)) {
+                add(new AccessKey(id, new Secret(key.secret()), account, entry.rights()), entry.expires(),
+                        Optional.empty(), Optional.empty());
             }
-            OpenKey now = keys.now().get(entry.id());
-            if (now != null && !entry.id().equals(first) && !now.entry.stopped().equals(entry.stopped())) {
-                propose(entry.id(), new EndAccessKey(entry.id(), entry.stopped()));
-                keys.now().put(entry.id(), now.stopped(entry.stopped()));
+            OpenKey now = known(id);
+            if (!now.entry.stopped().equals(entry.stopped())) {
+                propose(id, new EndAccessKey(id, entry.stopped()));
+                keys.now().put(id, now.stopped(entry.stopped()));
             }
-        }
+        });
     }
 
     private void propose(String id, NamespaceCommand command) {

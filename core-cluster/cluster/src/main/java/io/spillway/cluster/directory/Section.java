@@ -170,10 +170,13 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
          * @param body of a small object; others' bytes have to be there before
          * @param pointer to the bytes, if both sites read the target that has them
          * @param origin the key that it was written with, if it was ever renamed
+         * @param stays until when an operator has exempted it from rules
+         * @param lastRead from which rules count its idle time
          */
         record Version(ObjectHead head, VersionId version, boolean named, long stamp, Instant created,
                 Instant modified, String digest, int metachunks, Optional<Metachunk> body,
-                Optional<Pointer> pointer, Optional<ObjectKey> origin) implements Item {
+                Optional<Pointer> pointer, Optional<ObjectKey> origin, Optional<Instant> stays,
+                Optional<Instant> lastRead) implements Item {
             @Override
             public ObjectKey key() {
                 return head.key();
@@ -240,9 +243,11 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      * @param remote versions whose bytes are in a target only
      * @param digest equal at two sites if everything that clients see is
      * @param settings with the first stretch; earlier releases send none
+     * @param exemptions a hash of them; absent from earlier releases
+     * @param reads a hash of the times of last reads, which each site also notes itself
      */
     public record Check(long position, Stretch stretch, long slots, long bytes, long remote, String digest,
-            Optional<Settings> settings) {}
+            Optional<Settings> settings, Optional<Long> exemptions, Optional<Long> reads) {}
 
     /** A slot that waits for bytes, and why it does. */
     public record LateSlot(ObjectKey key, VersionId slot, String reason, Instant since) {}

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
@@ -154,5 +155,18 @@ public final class ArrivingChunks implements AutoCloseable {
     @Override
     public void close() {
         List.copyOf(begun.keySet()).forEach(this::drop);
+    }
+
+    /** Why a client could not write to a bucket here. Unlike replicated objects, its writes do not fall back to the default storage policy. */
+    public Optional<String> refusalOfWrites(ContainerEntry container) {
+        try {
+            var _ = node.placement()
+                    .place(node.policies(container.name())
+                            .choose(Optional.empty(), container.storagePolicy(), node.conscience().nodes()).policy(),
+                            Set.of());
+            return Optional.empty();
+        } catch (ObjectStoreException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -113,7 +113,7 @@ public interface ChangeLog {
             LOCK,
             /** The bytes are in a target too; the local ones are gone; they are back, and the target has them no more. */
             TIERED, RELEASED, RECALLED,
-            /** It has another storage policy. */
+            /** It has another storage policy, exemption or time of its last read. */
             STORED,
             /** The container's own tags, limits, versioning, locks or notifications. */
             SETTINGS,

@@ -3,6 +3,7 @@ package io.spillway.cluster.directory.command;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -45,6 +46,15 @@ public final class Cbor {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot encode a " + value.getClass().getName(), e);
         }
+    }
+
+    /** In Base64. */
+    public static String text(Object value) {
+        return Base64.getEncoder().encodeToString(encode(value));
+    }
+
+    public static <T> T parse(String text, Class<T> type) {
+        return decode(Base64.getDecoder().decode(text), type);
     }
 
     public static <T> T decode(byte[] bytes, Class<T> type) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * somebody follows, so that a container without followers pays nothing for them.
  */
 final class ChangeTable {
+    /** No client makes these changes, so a newer version that never came from a lost site is still awaited. */
+    private static final Set<Change.Kind> UPKEEP = Set.of(Change.Kind.TIERED, Change.Kind.RELEASED,
+            Change.Kind.RECALLED, Change.Kind.STORED);
+
     private static final byte[] NONE = {};
     /** Behind every key. */
     private static final byte[] END = {(byte) 0xff};
@@ -48,7 +53,7 @@ final class ChangeTable {
 
     /** Writes the change whose number the header has just counted. */
     static void append(Transaction tx, Change.Kind kind, @Nullable VersionRow row, Optional<VersionRow> former) {
-        if (row != null) {
+        if (row != null && !(UPKEEP.contains(kind) && Exemptions.areReplicated(tx.file()))) {
             // What a client writes now is no longer what never came from another site.
             StreamRow.arrived(tx, row.key(), row.publicId());
         }

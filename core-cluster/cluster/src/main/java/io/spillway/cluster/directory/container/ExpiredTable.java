@@ -305,7 +305,7 @@ final class ExpiredTable {
             tx.record(Change.Kind.DELETE, marker);
             FormerTable.bringBack(tx, marker.key());
             VersionTable.narrow(tx.file(), marker.key(), null).ifPresent(
-                    object -> object.staying(tx, command.stays()).update(tx));
+                    object -> Exemptions.update(tx, object.staying(tx, command.stays())));
         });
         return latest.isPresent();
     }

@@ -281,7 +281,9 @@ final class Sections {
         return new Item.Version(version.head(), row.version(), row.value().named(), row.value().stamp(),
                 Instant.ofEpochMilli(row.created()), row.modified(), row.digest(), row.value().metachunks(), body,
                 pointer(row),
-                hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty());
+                hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty(),
+                Optional.ofNullable(row.stays()).map(Instant::ofEpochMilli),
+                Optional.ofNullable(row.lastRead()).map(Instant::ofEpochMilli));
     }
 
     /** Where the bytes are, if they are in a target alone that the follower reads too. */

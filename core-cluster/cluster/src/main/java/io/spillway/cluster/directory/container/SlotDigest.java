@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -23,6 +24,8 @@ final class SlotDigest {
     private long slots;
     private long bytes;
     private long remote;
+    private long exemptions;
+    private long reads;
 
     private SlotDigest() {
         try {
@@ -70,12 +73,15 @@ final class SlotDigest {
     private Check check(Database file, Stretch stretch) {
         Header header = Header.load(file);
         return new Check(header.lastChange, stretch, slots, bytes, remote, Ids.hex(sha256.digest()),
-                stretch.after().isEmpty() ? Optional.of(Sections.settings(file, header)) : Optional.empty());
+                stretch.after().isEmpty() ? Optional.of(Sections.settings(file, header)) : Optional.empty(),
+                Optional.of(exemptions), Optional.of(reads));
     }
 
     private void add(VersionRow row) {
         VersionRow.Value value = row.value();
         slots++;
+        exemptions = 31 * exemptions + Objects.requireNonNullElse(row.stays(), 0L);
+        reads = 31 * reads + Objects.requireNonNullElse(row.lastRead(), 0L);
         bytes += row.size();
         remote += value.placement() == VersionRow.Placement.REMOTE ? 1 : 0;
         add(row.utf8());

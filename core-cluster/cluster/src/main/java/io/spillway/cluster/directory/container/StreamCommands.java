@@ -209,6 +209,7 @@ final class StreamCommands {
             VersionTable.arrive(tx, version, same);
             changed.add(version.key());
         }
+        Exemptions.arrive(tx, version);
         version.origin()
                 .ifPresent(origin -> Renames.remember(tx, version.version(), new Renames.Keys(origin, version.key())));
         return missing.isEmpty();

@@ -364,7 +364,7 @@ final class VersionTable {
             // The reader's clock may have been set back since the version was written.
             narrow(tx.file(), read.key(), read.version())
                     .filter(row -> row.lastRead() == null || row.lastRead() <= at - READ_STEP.toMillis())
-                    .ifPresent(row -> row.readAt(tx, Math.max(at, row.created())).update(tx));
+                    .ifPresent(row -> Exemptions.update(tx, row.readAt(tx, Math.max(at, row.created()))));
         }
         return new Outcome.Done();
     }
@@ -372,7 +372,7 @@ final class VersionTable {
     static Outcome stay(Transaction tx, Stay command) {
         for (Generation version : command.versions()) {
             narrow(tx.file(), version.key(), version.version()).or(() -> Renames.follow(tx.file(), version.version()))
-                    .ifPresent(row -> row.staying(tx, command.until()).update(tx));
+                    .ifPresent(row -> Exemptions.update(tx, row.staying(tx, command.until())));
         }
         return new Outcome.Done();
     }

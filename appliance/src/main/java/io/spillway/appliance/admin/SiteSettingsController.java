@@ -1,0 +1,92 @@
+package io.spillway.appliance.admin;
+
+import java.io.IOException;
+import java.util.Optional;
+
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.SiteAnswer;
+import io.spillway.admin.SiteAnswer.SiteSettingsAnswer;
+import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
+import io.spillway.replication.settings.SettingsSync;
+import io.spillway.replication.status.SettingsStatus;
+import io.spillway.tiering.TierException;
+import org.jspecify.annotations.Nullable;
+
+/** The replication of accounts, policies, targets and other settings to the second site. */
+@Controller("/v1/site/settings")
+@ExecuteOn(TaskExecutors.BLOCKING)
+public class SiteSettingsController {
+    private final Optional<SitePairs> pairs;
+
+    SiteSettingsController(Optional<SitePairs> pairs) {
+        this.pairs = pairs;
+    }
+
+    /** The settings that differed at the last comparison. With {@code compare}, a primary asks its secondary first. */
+    @Get
+    @Needs(Role.VIEWER)
+    SiteSettingsAnswer differences(@Nullable @QueryValue Boolean compare) throws TierException {
+        return after(pair -> pair.settings(Boolean.TRUE.equals(compare)));
+    }
+
+    /** Gives or withdraws the consent that the credentials of targets are replicated. */
+    @Post("/credentials")
+    @Needs(Role.OPERATOR)
+    SiteSettingsAnswer shareCredentials(@Body Consent consent) throws TierException {
+        Boolean share = consent.share();
+        if (share == null) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST, "the field share is missing; write true or false");
+        }
+        return after(pair -> pair.shareCredentials(share));
+    }
+
+    /** Gives both sites one site's version of a setting that differs. If that site lacks it, it is removed. */
+    @Post("/resolutions")
+    @Needs(Role.OPERATOR)
+    SiteSettingsAnswer resolveSetting(@Body Resolution resolution) throws TierException {
+        String setting = Parameter.read(text -> text, resolution.setting());
+        SettingsSync.Side keep = Parameter.read(side -> switch (side) {
+            case "primary" -> SettingsSync.Side.PRIMARY;
+            case "secondary" -> SettingsSync.Side.SECONDARY;
+            default -> throw new IllegalArgumentException("keep is \"" + side + "\"; write primary or secondary");
+        }, resolution.keep());
+        return after(pair -> pair.resolve(setting, keep));
+    }
+
+    private interface Work {
+        void on(SitePair pair) throws IOException;
+    }
+
+    private SiteSettingsAnswer after(Work work) throws TierException {
+        SitePair pair = pairs.orElseThrow(SiteController::withoutSites).of(RequestNamespace.current());
+        try {
+            work.on(pair);
+            SettingsStatus status = pair.settings(false);
+            return new SiteSettingsAnswer(status.sharesCredentials(), status.differences().stream()
+                    .map(difference -> new SiteAnswer.DifferenceAnswer(difference.setting(), difference.reason(),
+                            difference.blocking()))
+                    .toList(), status.notes());
+        } catch (IOException | IllegalStateException e) {
+            throw new TierException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Serdeable
+    record Consent(@Nullable Boolean share) {}
+
+    /** @param keep {@code primary} or {@code secondary} */
+    @Serdeable
+    record Resolution(@Nullable String setting, @Nullable String keep) {}
+}

@@ -1,0 +1,43 @@
+package io.spillway.cluster.directory.container;
+
+import java.util.Objects;
+
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/**
+ * Replicates what keeps rules away from a version: an operator's exemption, and its last read. Without them, a promoted site would expire
+ * what was saved or is in daily use. From format level 25.
+ */
+final class Exemptions {
+    private Exemptions() {}
+
+    static boolean areReplicated(Database file) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
+    }
+
+    /** Stores a row in which one of the two has changed. Only a bucket with a second site logs that. */
+    static void update(Transaction tx, VersionRow row) {
+        row.update(tx);
+        if (tx.header().followers > 0 && tx.header().state == Header.State.OPEN && areReplicated(tx.file())
+                && ChangeTable.followers(tx.file()).stream()
+                        .anyMatch(follower -> follower.name().equals(Section.SITE))) {
+            tx.record(Change.Kind.STORED, row);
+        }
+    }
+
+    /** Gives a version that has just arrived the primary's exemption, and the later of both sites' reads. */
+    static void arrive(Transaction tx, Section.Item.Version version) {
+        if ((version.stays().isPresent() || version.lastRead().isPresent()) && areReplicated(tx.file())) {
+            VersionTable.kept(tx.file(), version.key(), version.version()).ifPresent(row -> {
+                VersionRow exempt = version.stays().map(until -> row.staying(tx, until)).orElse(row);
+                version.lastRead()
+                        .map(read -> exempt.readAt(tx,
+                                Math.max(read.toEpochMilli(), Objects.requireNonNullElse(row.lastRead(), 0L))))
+                        .orElse(exempt).update(tx);
+            });
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.spillway.cluster.registry;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.directory.SealedSite;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+
+/** What a site remembers about the settings that it exchanges with its peer; see {@code docs/formats/site-stream.md}. */
+public record SyncRecord(DirectoryEngine directory, NamespaceName namespace) {
+    /** What the other site calls this one. Its policies use that name. */
+    public static final String OWN_NAME = "name";
+    /** Followed by an entry: its digest when the sites last agreed. */
+    public static final String BASE = "base/";
+    /** Followed by an entry that replication created here. */
+    public static final String RECEIVED = "received/";
+
+    /** The name of an entry, for the other site and for people: {@code admin-keys/anna}. */
+    public static String entry(StateKind kind, String id) {
+        return kind.name().toLowerCase(Locale.ROOT).replace('_', '-') + "/" + id;
+    }
+
+    public boolean isSecondary() {
+        return directory.site(namespace).filter(site -> site.role() == SealedSite.Role.FOLLOWS).isPresent();
+    }
+
+    /** Whether an entry came from the primary and waits for a promotion. */
+    public boolean isIdle(StateKind kind, String id) {
+        return has(RECEIVED + entry(kind, id)) && isSecondary();
+    }
+
+    /** Whether this site is the secondary, and an entry follows the primary's. */
+    public boolean isShared(StateKind kind, String id) {
+        return isSecondary() && find(BASE + entry(kind, id)).filter(base -> base.matches("[0-9a-f -]+")).isPresent();
+    }
+
+    public boolean has(String key) {
+        return find(key).isPresent();
+    }
+
+    public Optional<String> find(String key) {
+        return directory.texts().find(row(key));
+    }
+
+    /** By the rest of their keys. */
+    public Map<String, String> all(String prefix) {
+        Map<String, String> found = new TreeMap<>();
+        directory.texts().all(row(prefix))
+                .forEach((name, value) -> found.put(name.substring(row(prefix).length()), value));
+        return found;
+    }
+
+    public void put(String key, Optional<String> value) throws ObjectStoreException {
+        if (!find(key).equals(value)) {
+            directory.texts().put(row(key), value);
+        }
+    }
+
+    public void flag(String key, boolean on) throws ObjectStoreException {
+        put(key, on ? Optional.of("") : Optional.empty());
+    }
+
+    public void clear() throws ObjectStoreException {
+        for (String name : directory.settingNames(row(""))) {
+            directory.texts().forget(name);
+        }
+    }
+
+    private String row(String key) {
+        return StateKind.SITE_SYNC.prefix() + namespace + "/" + key;
+    }
+}

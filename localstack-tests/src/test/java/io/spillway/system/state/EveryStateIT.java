@@ -1,0 +1,131 @@
+package io.spillway.system.state;
+
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.registry.SealedSites.Site;
+import io.spillway.system.cluster.Nodes;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.function.CommandLine;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Takes every kind of setting through key rotation, failover, both restores and the loss of a leader. */
+class EveryStateIT extends SiteScenario {
+    private static final String FILM = "frame ".repeat(5000);
+
+    private AwsCredentialsProvider partner;
+    private String admin;
+
+    private void configure(Site site) throws Exception {
+        put(site.s3(), "hot-notes", "a", "anna@example.com");
+        put(site.s3(), "hot-films", "old", FILM);
+        partner = site.newKey("partner");
+        put(site.s3(partner), "unreplicated", "a", "text");
+        admin = site.newAdminKey("anna");
+        site.cli.done("account quota partner --objects 777");
+        site.cli.done("function deploy --name mask --on get:hot-notes", CommandLine.example("redact"));
+        site.cli.done("target add cold --type directory --path", folder.resolve("cold"));
+        site.apply("archive", "hot-films", "tier: cold");
+        site.apply("resting", "hot-notes", "expire: {}");
+        site.cli.done("policy pause resting");
+        site.cli.done("policy pause s3-lifecycle --account partner");
+        // The appliance's own S3 port refuses the deliveries.
+        site.cli.done("webhook add indexer --inside", site.process.s3());
+        site.cli.done("alert add chat --inside", site.process.s3());
+    }
+
+    /** A new kind of setting fails here until it has a check. */
+    private void assertConfigured(Site site) throws Exception {
+        for (StateKind kind : StateKind.where(each -> each.site().isSetting())) {
+            switch (kind) {
+                case ACCOUNTS, ACCESS_KEYS -> assertThat(site.admits(partner)).as("the partner's key").isTrue();
+                case QUOTAS -> assertThat(site.cli.json("account list").toString()).contains("777");
+                case FUNCTIONS, FUNCTION_MODULES ->
+                    assertThat(get(site.s3(), "hot-notes", "a")).isEqualTo("[redacted]");
+                case ADMIN_KEYS -> assertThat(site.admits(admin)).as("the admin key").isTrue();
+                case TARGETS -> assertThat(site.cli.done("target list")).contains("cold");
+                case POLICIES -> assertThat(site.cli.refused("policy run resting")).contains("paused");
+                case LIFECYCLE_PAUSES ->
+                    assertThat(site.cli.json("status").get("paused").toString()).contains("partner");
+                case WEBHOOKS -> assertThat(site.cli.done("webhook list")).contains("indexer");
+                case ALERT_CHANNELS -> assertThat(site.cli.json("alert list").toString()).contains("chat", "127.0.0.1");
+                case IDENTITIES, TARGET_CREDENTIALS -> {
+                    // SettingsSyncTest and SiteSettingsIT have them.
+                }
+                default -> throw new AssertionError(kind + " has no check");
+            }
+        }
+        StateCensus.assertDeclared(site.data);
+    }
+
+    @Test
+    void aPromotedSiteAndItsRestoreNeedNoSetUp() throws Exception {
+        Site a = start("a");
+        Site b = start("b");
+        configure(a);
+        a.pair(b, "hot-*");
+        a.cli.done("master-key renew");
+        a.cli.done("policy run archive --wait");
+        a.sync();
+        a.cli.done("site drill");
+        assertThat(b.cli.json("status").get("alarms")).isEmpty();
+        assertConfigured(a);
+
+        a.process.kill();
+        b.await("site promote --lost --yes");
+        b.cli.done("master-key renew");
+        assertConfigured(b);
+        put(b.s3(), "hot-films", "new", FILM);
+        b.cli.done("policy run archive --wait");
+        assertThat(b.s3().headObject(request -> request.bucket("hot-films").key("new")).storageClassAsString())
+                .isEqualTo("cold");
+        b.cli.done("site remove --yes");
+        b.await("backup --to cold");
+        b.process.kill();
+
+        var _ = restore("restored", "--master-key", b.data.resolve("master.key"));
+        Site restored = start("restored");
+        assertConfigured(restored);
+        assertThat(get(restored.s3(), "hot-films", "old") + get(restored.s3(), "hot-films", "new"))
+                .isEqualTo(FILM + FILM);
+        restored.process.kill();
+
+        assertThat(restore("blind")).contains("functions", "admin keys", "webhooks", "alert channels");
+        Site blind = start("blind");
+        assertThatThrownBy(() -> get(blind.s3(), "hot-notes", "a")).isInstanceOf(S3Exception.class);
+        blind.cli.done("function remove mask");
+        assertThat(get(blind.s3(), "hot-notes", "a")).isEqualTo("anna@example.com");
+    }
+
+    private String restore(String name, Object... options) {
+        CommandProcess restore = CommandLine.of(folder.resolve(name))
+                .run("restore --yes --from cold --type directory --path " + folder.resolve("cold"), options);
+        assertThat(restore.code()).as(restore.err()).isIn(0, 4);
+        return restore.out().replaceAll("\\s+", " ");
+    }
+
+    @Test
+    @Tag("faults")
+    void nothingIsLostOrRevivedWithTheLeader() throws Exception {
+        Nodes nodes = Nodes.start(folder, 3);
+        open.push(nodes);
+        int first = nodes.leader(0);
+        Site leader = new Site(nodes.data(first), nodes.node(first));
+        Site other = new Site(nodes.data((first + 1) % 3), nodes.node((first + 1) % 3));
+        String revoked = other.newAdminKey("bert");
+        configure(other);
+        other.cli.done("master-key renew");
+        assertThat(other.admits(revoked)).isTrue();
+
+        leader.cli.done("admin-key delete bert");
+        leader.process.kill();
+
+        other.await("admin-key list");
+        assertThat(other.admits(revoked)).isFalse();
+        assertConfigured(other);
+    }
+}

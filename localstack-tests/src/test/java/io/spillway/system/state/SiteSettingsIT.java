@@ -1,0 +1,112 @@
+package io.spillway.system.state;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+import io.spillway.cluster.registry.SealedSites.Site;
+import io.spillway.system.appliance.ApplianceCredentials;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Settings at two sites, as an operator meets them. */
+class SiteSettingsIT extends SiteScenario {
+    @Test
+    void aSwitchoverExpiresNothingThatAnOperatorHasSaved() throws Exception {
+        Site a = start("a");
+        Site b = start("b");
+        Path files = Files.createDirectories(folder.resolve("files"));
+        Files.setLastModifiedTime(Files.writeString(files.resolve("old"), "text"),
+                FileTime.from(Instant.now().minus(Duration.ofDays(400))));
+        List<String> saved = List.of("paused", "exempt", "undeleted", "held");
+        S3Client s3 = a.s3();
+        for (String bucket : List.of("paused", "exempt", "undeleted", "held", "unsaved")) {
+            s3.createBucket(request -> request.bucket(bucket));
+            a.cli.done("import --wait --yes", files, bucket);
+        }
+        a.cli.done("target add cold --type directory --path", folder.resolve("cold"));
+        a.apply("archive", "exempt", "tier: cold");
+        a.cli.done("policy run archive --wait");
+        a.pair(b, "*");
+        a.cli.done("recall exempt/old --stay forever --wait");
+        a.apply("legal", "held", "hold: {}");
+        a.cli.done("policy pause s3-lifecycle");
+        saved.forEach(bucket -> expire(s3, bucket));
+        a.cli.done("policy pause s3-lifecycle:paused");
+        assertThat(a.cli.run("policy resume s3-lifecycle").out()).contains("still paused: bucket paused");
+        a.cli.done("policy run s3-lifecycle --wait");
+        a.cli.done("expired restore undeleted old");
+
+        b.cli.done("site promote --yes");
+        S3Client promoted = b.s3();
+        expire(promoted, "unsaved");
+        b.cli.done("policy run s3-lifecycle --wait");
+
+        assertThat(promoted.listObjectsV2(request -> request.bucket("unsaved")).contents()).isEmpty();
+        assertThat(saved).allSatisfy(bucket -> assertThat(get(promoted, bucket, "old")).isEqualTo("text"));
+    }
+
+    private static void expire(S3Client s3, String bucket) {
+        s3.putBucketLifecycleConfiguration(request -> request.bucket(bucket)
+                .lifecycleConfiguration(rules -> rules.rules(
+                        LifecycleRule.builder().id("old").status("Enabled").filter(filter -> filter.prefix(""))
+                                .expiration(after -> after.days(30)).build())));
+    }
+
+    @Test
+    void theDrillFailsForWhatWouldNotWorkAndTheSecondarysOwnSettingsWin() throws Exception {
+        Site a = start("a", "storage-policies.flash=copies(1)");
+        Site b = start("b");
+        a.s3().createBucket(request -> request.bucket("fast")
+                .overrideConfiguration(more -> more.putHeader("x-spillway-storage-policy", "flash")));
+        a.pair(b, "*");
+        assertThat(a.failedDrill()).contains("fast: it would refuse writes", "flash");
+        a.s3().deleteBucket(request -> request.bucket("fast"));
+
+        Site cloud = start("cloud");
+        cloud.s3().createBucket(request -> request.bucket("archive"));
+        a.cli.done("target add cold --type s3 --bucket archive --encryption off --endpoint", cloud.process.s3(),
+                "--credentials", ApplianceCredentials.file(cloud.data));
+        a.sync();
+        assertThat(a.failedDrill()).contains("target cold", "no credentials");
+        a.cli.done("site settings credentials share");
+        a.cli.done("site drill");
+        a.cli.done("site settings credentials withhold");
+        assertThat(b.failedDrill()).contains("no credentials");
+        b.cli.done("target add cold --type s3 --credentials", ApplianceCredentials.file(cloud.data));
+        a.cli.done("site drill");
+
+        // Programs for earlier releases configure the secondary under names that it now has already.
+        a.apply("legal", "files", "hold: {}", "replicate: b");
+        a.cli.done("target add near --type directory --path", folder.resolve("near-a"));
+        String theirs = a.newAdminKey("anna");
+        a.sync();
+        b.cli.done("target add near --type directory --path", folder.resolve("near-b"));
+        b.apply("own", "files", "tier: near");
+        String own = b.newAdminKey("anna");
+        assertThat(a.failedDrill()).contains("policies/legal", "holds");
+        assertThat(a.cli.done("site settings list")).contains("targets/near", "admin-keys/anna");
+        assertThat(b.cli.refused("site promote")).contains("policies/legal");
+
+        b.cli.done("site promote --yes");
+        b.sync();
+        assertThat(b.cli.json("target list").findValuesAsText("owner")).containsOnly("this node");
+        assertThat(List.of(a.admits(theirs), a.admits(own), b.admits(theirs), b.admits(own))).containsExactly(true,
+                false, false, true);
+        assertThat(a.cli.done("policy list")).contains("legal").doesNotContain("own");
+        assertThat(a.cli.json("target list").toString()).contains("near-a");
+        b.cli.done("site settings resolve admin-keys/anna --keep secondary");
+        assertThat(b.admits(theirs)).isTrue();
+
+        b.apply("cleanup", "logs", "expire: {}");
+        b.sync();
+        a.cli.done("site remove --yes");
+        assertThat(a.cli.refused("policy run cleanup")).contains("paused");
+    }
+}

@@ -1,0 +1,333 @@
+package io.spillway.replication.settings;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.StateTable;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.sqlite.DamagedRowException;
+import io.spillway.cluster.registry.SealedSites.Site;
+import io.spillway.cluster.registry.SyncRecord;
+import io.spillway.replication.protocol.SettingsMessage;
+import io.spillway.replication.protocol.SettingsMessage.Outline;
+import io.spillway.replication.protocol.SettingsMessage.Value;
+import io.spillway.replication.protocol.SettingsMessage.Values;
+import io.spillway.replication.protocol.SettingsMessage.Written;
+import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.SettingDifference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import static io.spillway.replication.settings.SettingsMerge.ABSENT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** This site's replicated settings as named entries. The secondary answers the primary with it; {@link SettingsSync} decides. */
+public final class SettingsReplica {
+    static final String CONSENT = "consent";
+    static final String LED = "led";
+    private static final String EPOCH = "epoch";
+    private static final String REPORT = "report";
+    private static final int BATCH_CHARACTERS = 512 << 10;
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsReplica.class);
+
+    private final SiteContext site;
+    private final NamespaceName namespace;
+    private final SyncRecord record;
+    private final Supplier<Predicate<AccountName>> sharedBefore;
+    /** By {@code KIND/}, in the order of the catalogue. */
+    private final Map<String, StateTable> tables = new LinkedHashMap<>();
+    /** Digests are keyed, because backups hold them and some secrets can be guessed. */
+    private final SecretKeySpec key;
+
+    /** @param sharedBefore the accounts that followed the primary below format level 25 */
+    public SettingsReplica(SiteContext site, Site peer, Supplier<Predicate<AccountName>> sharedBefore) {
+        this.site = site;
+        this.namespace = site.namespace();
+        this.record = new SyncRecord(site.node().directory(), namespace);
+        this.sharedBefore = sharedBefore;
+        this.key = new SecretKeySpec(("settings " + peer.secret().reveal()).getBytes(UTF_8), "HmacSHA256");
+        Stream.concat(AccountTables.of(site).stream(), site.settings().tables().stream())
+                .sorted(Comparator.comparing(StateTable::kind))
+                .forEach(table -> tables.put(SyncRecord.entry(table.kind(), ""), table));
+    }
+
+    SyncRecord record() {
+        return record;
+    }
+
+    public boolean isSupported() {
+        return site.node().directory().levels().current().isAtLeast(FormatLevel.V25);
+    }
+
+    static String kindOf(String name) {
+        return name.substring(0, name.indexOf('/') + 1);
+    }
+
+    static String idOf(String name) {
+        return name.substring(name.indexOf('/') + 1);
+    }
+
+    /** The account of a mirrored entry; of others, a name that is qualified by their namespace. */
+    static String ownerOf(String name) {
+        return idOf(name).split("/", 2)[0];
+    }
+
+    StateTable table(String name) {
+        return Objects.requireNonNull(tables.get(kindOf(name)), name);
+    }
+
+    Set<String> ids(StateKind kind) {
+        return Optional.ofNullable(tables.get(SyncRecord.entry(kind, "")))
+                .map(table -> table.outline(namespace).keySet()).orElse(Set.of());
+    }
+
+    /** The kinds that travel, each as {@code KIND/}. */
+    List<String> kinds() {
+        return tables.keySet().stream()
+                .filter(kind -> table(kind).kind().site() != StateKind.Site.WITH_CONSENT || hasConsent()).toList();
+    }
+
+    public boolean hasConsent() {
+        return record.has(CONSENT);
+    }
+
+    public synchronized SettingsMessage answer(SettingsMessage request) throws IOException, ObjectStoreException {
+        site.node().directory().levels().require(FormatLevel.V25, "Replicating settings");
+        switch (request) {
+            case SettingsMessage.Read(long epoch, String name, boolean consent) -> {
+                requireEpoch(epoch);
+                record.put(SyncRecord.OWN_NAME, Optional.of(name));
+                if (!consent && hasConsent()) {
+                    forgetCredentials();
+                }
+                record.flag(CONSENT, consent);
+                return outline();
+            }
+            case SettingsMessage.Fetch(List<String> names) -> {
+                return fetch(names);
+            }
+            case SettingsMessage.Write(long epoch, var values, var expected) -> {
+                requireEpoch(epoch);
+                return write(values, expected);
+            }
+            case SettingsMessage.Rebase(long epoch, var base, boolean complete) -> {
+                requireEpoch(epoch);
+                for (Map.Entry<String, String> entry : base.entrySet()) {
+                    rebase(entry.getKey(), entry.getValue());
+                }
+                if (complete) {
+                    record.put(EPOCH, Optional.of(Long.toString(epoch)));
+                    record.flag(LED, false);
+                }
+            }
+            case SettingsMessage.Report report -> {
+                requireEpoch(report.epoch());
+                keep(report);
+            }
+            case Outline _,Values _,Written _ -> throw new IOException("the other site sent an answer as a request");
+        }
+        return new Written(List.of());
+    }
+
+    private void requireEpoch(long epoch) throws IOException {
+        if (site.sites().find().filter(peer -> peer.epoch() == epoch).isEmpty()) {
+            throw new IOException("the site roles have changed meanwhile");
+        }
+    }
+
+    /** A kind that cannot be read is left out, so that it holds up no other. */
+    Outline outline() {
+        Set<String> kinds = new HashSet<>();
+        Map<String, String> digests = new TreeMap<>();
+        for (String kind : kinds()) {
+            try {
+                digests.putAll(digests(kind));
+                kinds.add(kind);
+            } catch (DamagedRowException e) {
+                LOG.debug("{} cannot be replicated", kind, e);
+            }
+        }
+        long epoch = record.find(EPOCH).map(Long::parseLong).orElse(0L);
+        Map<String, String> base = record.all(SyncRecord.BASE);
+        if (epoch == 0 && !record.has(LED)) {
+            Predicate<AccountName> shared = sharedBefore.get();
+            digests.forEach((name, digest) -> {
+                if (table(name).kind().site() == StateKind.Site.MIRRORED
+                        && shared.test(new AccountName(ownerOf(name)))) {
+                    base.put(name, digest);
+                }
+            });
+        }
+        return new Outline(kinds, digests, base, epoch, record.has(LED),
+                digests.keySet().stream().filter(name -> table(name).isPinned(idOf(name))).collect(Collectors.toSet()),
+                site.settings().features());
+    }
+
+    private Map<String, String> digests(String kind) {
+        Map<String, String> digests = new HashMap<>();
+        try {
+            Mac mac = Mac.getInstance(key.getAlgorithm());
+            mac.init(key);
+            table(kind).outline(namespace)
+                    .forEach((id, value) -> digests.put(kind + id, value.equals(StateTable.DAMAGED)
+                            ? SettingsMerge.UNREADABLE
+                            : HexFormat.of().formatHex(mac.doFinal(value.getBytes(UTF_8)), 0, 12)));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java has " + key.getAlgorithm(), e);
+        }
+        return digests;
+    }
+
+    private StateTable shared(String name) throws IOException {
+        if (!kinds().contains(kindOf(name))) {
+            throw new IOException(name + " is not replicated");
+        }
+        return table(name);
+    }
+
+    Values fetch(List<String> names) throws IOException {
+        StateTable table = shared(names.getFirst());
+        Map<String, String> digests;
+        Map<String, String> texts;
+        Map<String, String> after = digests(kindOf(names.getFirst()));
+        int attempts = 0;
+        do {
+            if (++attempts > 5) {
+                throw new IOException(table.kind().title() + " keep changing");
+            }
+            // A digest that belonged to another value would make the entry look like the receiver's own.
+            digests = after;
+            texts = table.read(namespace,
+                    names.stream().filter(digests::containsKey).map(SettingsReplica::idOf).collect(Collectors.toSet()));
+            after = digests(kindOf(names.getFirst()));
+        } while (!names.stream().map(digests::get).toList().equals(names.stream().map(after::get).toList()));
+        List<Value> values = new ArrayList<>();
+        for (int size = 0; values.size() < names.size() && size < BATCH_CHARACTERS;) {
+            String name = names.get(values.size());
+            values.add(new Value(name, digests.getOrDefault(name, ABSENT), Optional.ofNullable(texts.get(idOf(name)))));
+            size += values.getLast().text().orElse("").length();
+        }
+        return new Values(values);
+    }
+
+    synchronized Written write(List<Value> values, Map<String, String> expected)
+            throws IOException, ObjectStoreException {
+        StateTable table = shared(values.getFirst().name());
+        String kind = SyncRecord.entry(table.kind(), "");
+        boolean counts = table.kind().site() == StateKind.Site.COUNTERS;
+        Map<String, String> digests = counts ? Map.of() : digests(kind);
+        List<SettingDifference> refused = new ArrayList<>();
+        for (Value value : values) {
+            String name = value.name();
+            String before = digests.getOrDefault(name, ABSENT);
+            if (!name.startsWith(kind) || !namespace.contains(ownerOf(name))) {
+                throw new IOException("the sites are paired for namespace " + namespace + " only");
+            }
+            if (!counts && !before.equals(expected.get(name))) {
+                refused.add(new SettingDifference(name, "it was changed meanwhile; retrying", true));
+            } else if (value.text().equals(Optional.of(StateTable.DAMAGED))) {
+                refused.add(damaged(name));
+            } else {
+                write(table, value, before).ifPresent(refused::add);
+            }
+        }
+        return new Written(refused);
+    }
+
+    static SettingDifference damaged(String name) {
+        return new SettingDifference(name, "it is damaged at the primary; create or deploy it again", true);
+    }
+
+    private Optional<SettingDifference> write(StateTable table, Value value, String before)
+            throws ObjectStoreException {
+        String name = value.name();
+        StateKind.Site rule = table.kind().site();
+        boolean canBeIdle = rule == StateKind.Site.COPIED || rule == StateKind.Site.WITH_CONSENT;
+        if (rule.isSetting()) {
+            // After a crash or a timeout, either state is the other site's and not a change made here.
+            rebase(name, before + " " + value.digest());
+        }
+        if (canBeIdle && before.equals(ABSENT)) {
+            record.flag(SyncRecord.RECEIVED + name, true);
+        }
+        try {
+            table.write(namespace, idOf(name), value.text());
+        } catch (StateTable.Overridden e) {
+            rebase(name, before);
+            return Optional.of(new SettingDifference(name, String.valueOf(e.getMessage()), false));
+        } catch (IOException | ObjectStoreException | IllegalArgumentException | IllegalStateException
+                | DamagedRowException e) {
+            return Optional.of(new SettingDifference(name, "the change was refused: " + e.getMessage(), true));
+        }
+        rebase(name, value.digest());
+        return Optional.empty();
+    }
+
+    private void rebase(String name, String base) throws ObjectStoreException {
+        if (base.equals(ABSENT) || base.equals(SettingsMerge.DECLINED) || base.startsWith(SettingsMerge.OWN)) {
+            record.flag(SyncRecord.RECEIVED + name, false);
+        }
+        record.put(SyncRecord.BASE + name, Optional.of(base).filter(_ -> !base.equals(ABSENT)));
+    }
+
+    /** The consent has ended. Credentials that were given at this site stay. */
+    private void forgetCredentials() throws ObjectStoreException {
+        for (String name : received()) {
+            if (table(name).kind().site() == StateKind.Site.WITH_CONSENT && SettingsMerge.matches(
+                    digests(kindOf(name)).getOrDefault(name, ABSENT),
+                    record.find(SyncRecord.BASE + name).orElse(ABSENT))) {
+                write(table(name), new Value(name, ABSENT, Optional.empty()),
+                        record.find(SyncRecord.BASE + name).orElse(ABSENT))
+                        .ifPresent(refused -> LOG
+                                .warn("The consent to share credentials has ended, but this site keeps {}", refused));
+            }
+        }
+    }
+
+    private List<String> received() {
+        return record.all(SyncRecord.RECEIVED).keySet().stream().filter(name -> tables.containsKey(kindOf(name)))
+                .toList();
+    }
+
+    void keep(SettingsMessage.Report report) throws ObjectStoreException {
+        record.put(REPORT, Optional.of(Cbor.text(report)));
+    }
+
+    /** As of the last comparison, which outlasts the primary; empty if there was none. */
+    Optional<List<SettingDifference>> differences() {
+        return record.find(REPORT).map(text -> Cbor.parse(text, SettingsMessage.Report.class).differences());
+    }
+
+    /** What would not work after a promotion of this site. */
+    public List<String> drill() {
+        return tables.values().stream().flatMap(table -> table.drill(namespace).stream()).toList();
+    }
+
+    /** Call it before the pairing is removed. */
+    public void unpair() {
+        received().forEach(name -> table(name).unpair(idOf(name)));
+    }
+}

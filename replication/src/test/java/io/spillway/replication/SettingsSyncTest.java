@@ -1,0 +1,190 @@
+package io.spillway.replication;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
+import io.spillway.cluster.api.account.AccessKeys.AccessKey;
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.replication.settings.SettingsSync;
+import org.junit.jupiter.api.Test;
+
+import static io.spillway.replication.SiteOnDisk.await;
+import static io.spillway.replication.SiteOnDisk.awaitEqual;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Accounts, keys, identities and exemptions through failovers and upgrades. */
+class SettingsSyncTest extends TwoSites {
+    private static final AccountName PARTNER = new AccountName("partner");
+    private static final ObjectKey KEY = new ObjectKey("k");
+    private static final Instant LATER = Instant.parse("2100-01-01T00:00:00Z");
+
+    private static void addKeys(SiteOnDisk site, String... ids) {
+        for (String id : ids) {
+            site.keys().add(new AccessKey(id, new Secret("secret-of-" + id), PARTNER, KeyRights.ALL), Optional.empty());
+        }
+    }
+
+    private static List<String> keys(SiteOnDisk site) {
+        return site.keys().list().stream().map(KeyEntry::id).toList();
+    }
+
+    private static void iam(SiteOnDisk site, Map<String, String> documents) throws Exception {
+        assertThat(site.identities().write(PARTNER, site.identities().revisions().getOrDefault(PARTNER, ""), documents))
+                .isTrue();
+    }
+
+    private void pair() throws Exception {
+        a.create(BUCKET);
+        a.put(BUCKET, KEY.value(), text("one"));
+        a.pairWith(b, BUCKET);
+        awaitEqual(a, b, BUCKET);
+    }
+
+    private void failOver() throws Exception {
+        b.cutOff();
+        b.pair().promote(true);
+    }
+
+    private void rejoin() throws Exception {
+        b.fail(SiteOnDisk.Fault.NONE);
+        await("the first site follows", () -> a.pair().asOf().isPresent());
+        var _ = b.pair().verify();
+    }
+
+    @Test
+    void anAccountWithOnlyUnreplicatedBucketsSurvivesFailoverAndFailback() throws Exception {
+        addKeys(a, "OLD");
+        iam(a, Map.of("user", "one"));
+        a.functions().write(PARTNER, Map.of("current/f", "{}"));
+        var _ = a.node().directory().createContainer(PARTNER, new ContainerName("alone"), Optional.empty()).applied();
+        pair();
+        failOver();
+        addKeys(b, "NEW");
+        rejoin();
+        var _ = a.pair().failBack();
+        var _ = a.pair().verify();
+
+        assertThat(List.of(a, b)).allSatisfy(site -> {
+            assertThat(keys(site)).containsExactly("NEW", "OLD");
+            assertThat(site.identities().documents(PARTNER)).containsOnlyKeys("user");
+            assertThat(site.functions().names("")).containsExactly("partner/current/f");
+        });
+    }
+
+    @Test
+    void unsentChangesAreMergedAndConflictsAreNamed() throws Exception {
+        addKeys(a, "DELETED-AT-A", "DELETED-AT-B", "KEPT");
+        iam(a, Map.of("role", "open", "both", "before"));
+        pair();
+        failOver();
+        iam(a, Map.of("role", "revoked", "user", "new", "both", "of a"));
+        iam(b, Map.of("both", "of b"));
+        addKeys(a, "UNSENT");
+        a.keys().remove("DELETED-AT-A");
+        b.keys().endAt("DELETED-AT-A", Optional.of(LATER));
+        a.keys().endAt("DELETED-AT-B", Optional.of(LATER));
+        b.keys().remove("DELETED-AT-B");
+
+        rejoin();
+
+        assertThat(b.identities().documents(PARTNER))
+                .isEqualTo(Map.of("role", "revoked", "user", "new", "both", "of b"));
+        assertThat(keys(a)).containsExactly("KEPT", "UNSENT").isEqualTo(keys(b));
+        assertThat(b.pair().drill().holds()).isFalse();
+        await("the alarm", () -> b.alarms().toString().contains("identities/partner/both"));
+        b.pair().resolve("identities/partner/both", SettingsSync.Side.SECONDARY);
+        assertThat(b.identities().documents(PARTNER)).containsEntry("both", "of a")
+                .isEqualTo(a.identities().documents(PARTNER));
+        assertThat(b.pair().drill().holds()).isTrue();
+    }
+
+    @Test
+    void aLostAcknowledgementRevivesNoKey() throws Exception {
+        pair();
+        b.fail((call, _) -> {
+            byte[] answer = call.run();
+            if (keys(b).contains("UNACKNOWLEDGED")) {
+                throw new IOException("the answer is lost");
+            }
+            return answer;
+        });
+        addKeys(a, "UNACKNOWLEDGED");
+        await("the key", () -> !keys(b).isEmpty());
+        failOver();
+        b.keys().remove("UNACKNOWLEDGED");
+
+        rejoin();
+
+        assertThat(List.of(keys(a), keys(b))).allMatch(List::isEmpty);
+    }
+
+    private static ContainerRef bucket(SiteOnDisk site) {
+        return site.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
+    }
+
+    private static Candidates.Candidate object(SiteOnDisk site) throws Exception {
+        return site.node().directory().candidates().current(bucket(site), KEY).orElseThrow();
+    }
+
+    private static void read(SiteOnDisk site) throws Exception {
+        var _ = site.node().directory()
+                .propose(new ContainerCommand.NoteReads(bucket(site),
+                        List.of(new ContainerCommand.ReadNote(KEY, object(site).generation().version(), LATER))))
+                .applied();
+    }
+
+    @Test
+    void anObjectInUseIsNotIdleAtThePromotedSite() throws Exception {
+        pair();
+        read(a);
+
+        b.pair().promote(false);
+
+        assertThat(object(b).lastRead()).contains(LATER);
+    }
+
+    @Test
+    void anUpgradeSendsOlderExemptionsAndKeepsDeletedKeysDeleted() throws Exception {
+        b.close();
+        try (NamespaceRefit older = NamespaceRefit
+                .open(Files.createDirectories(folder.resolve("older/directory")).resolve("directory.db"))) {
+            older.raise(FormatLevel.V24);
+            older.commit(0);
+        }
+        b = site("older");
+        addKeys(a, "DELETED", "KEPT");
+        pair();
+        read(a);
+        var _ = a.node().directory()
+                .propose(new ContainerCommand.Stay(bucket(a), List.of(object(a).generation()), LATER)).applied();
+        var _ = a.pair().verify();
+        assertThat(object(b).stays()).isEmpty();
+        b.cutOff();
+        a.keys().remove("DELETED");
+        a.stop();
+
+        var _ = b.node().directory().propose(new NamespaceCommand.RaiseLevel(25)).applied();
+        b.fail(SiteOnDisk.Fault.NONE);
+        a.open();
+        await("the deletion", () -> keys(b).equals(List.of("KEPT")));
+        b.pair().promote(false);
+
+        assertThat(object(b).stays()).contains(LATER);
+        assertThat(object(b).lastRead()).contains(LATER);
+    }
+}

@@ -1,0 +1,84 @@
+package io.spillway.tiering.policy;
+
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.registry.PolicyRecords;
+import io.spillway.cluster.api.registry.PolicyRecords.Timing;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.StateTable;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.cluster.registry.SyncRecord;
+import io.spillway.policy.Rule;
+import io.spillway.policy.check.CheckResult;
+
+/** The policies in force, for the second site. Its buckets take no moves and no expiry while it is the secondary. */
+public record PolicyTable(PolicyRegistry policies, PolicyRecords records, DirectoryEngine directory,
+        Clock clock) implements StateTable {
+    @Override
+    public StateKind kind() {
+        return StateKind.POLICIES;
+    }
+
+    @Override
+    public Map<String, String> read(NamespaceName namespace) {
+        Map<String, String> all = new HashMap<>();
+        records.list().stream().filter(policy -> namespace.contains(policy.policy()))
+                .forEach(policy -> records.timing(policy.policy())
+                        .ifPresent(timing -> all.put(policy.policy(), Cbor.text(new Sent(policy.text(),
+                                timing.paused().isPresent(), !timing.counted().equals(PolicyScheduler.UNSCHEDULED))))));
+        return all;
+    }
+
+    @Override
+    public void write(NamespaceName namespace, String id, Optional<String> value) throws Overridden {
+        if (value.isEmpty()) {
+            policies.remove(id);
+            return;
+        }
+        Sent sent = Cbor.parse(value.get(), Sent.class);
+        Optional<Timing> before = records.timing(id);
+        policies.adopt(id, sent.text);
+        records.time(id, new Timing(
+                before.flatMap(Timing::paused).or(() -> Optional.of(clock.instant())).filter(_ -> sent.paused),
+                sent.scheduled
+                        ? before.map(Timing::counted).filter(counted -> !counted.equals(PolicyScheduler.UNSCHEDULED))
+                                .orElseGet(clock::instant)
+                        : PolicyScheduler.UNSCHEDULED));
+    }
+
+    @Override
+    public boolean protects(String id) {
+        return policies.isPaused(id)
+                || policies.newest(id).stream().flatMap(version -> version.policy().rules().stream())
+                        .anyMatch(rule -> rule.then() instanceof Rule.Action.Hold);
+    }
+
+    @Override
+    public List<String> drill(NamespaceName namespace) {
+        return records.list().stream().filter(policy -> namespace.contains(policy.policy()))
+                .flatMap(
+                        policy -> policies.check(namespace, policy.text()) instanceof CheckResult.Rejected(var problems)
+                                ? Stream.of("policy " + policy.policy() + " would not run at the secondary: "
+                                        + problems.getFirst().message())
+                                : Stream.empty())
+                .toList();
+    }
+
+    /** An unpaired secondary may hold the only copy of what the policy would expire. */
+    @Override
+    public void unpair(String id) {
+        if (new SyncRecord(directory, NamespaceName.of(id)).isSecondary()) {
+            records.timing(id)
+                    .ifPresent(timing -> records.time(id, new Timing(Optional.of(clock.instant()), timing.counted())));
+        }
+    }
+
+    record Sent(String text, boolean paused, boolean scheduled) {}
+}
