@@ -315,14 +315,17 @@ public final class StateMetrics {
     private void site() {
         Map<Tags, Number> behind = new LinkedHashMap<>();
         Map<Tags, Number> late = new LinkedHashMap<>();
+        Map<Tags, Number> settings = new LinkedHashMap<>();
         Map<Tags, Number> left = new LinkedHashMap<>();
         NamespaceMetrics.replication(this::gauge, sources.namespaces(), sources.site());
         sources.site().apply(NamespaceName.DEFAULT).ifPresent(lag -> {
             behind.put(Tags.empty(), lag.behind().toMillis() / 1000.0);
             late.put(Tags.empty(), lag.late());
+            settings.put(Tags.empty(), lag.settings());
             left.put(Tags.empty(), lag.left());
         });
         gauge("site.behind.seconds", "Replication lag of the secondary site, if there is one.", behind);
+        gauge("site.missing.settings", "Settings that a failover would lose or undo, up to 100.", settings);
         gauge("site.late.objects", "Objects whose data has not reached the secondary site.", late);
         gauge("site.left.behind.objects",
                 "Unresolved divergent writes: objects and metadata changes that only the former primary had at a failover.",

@@ -159,6 +159,25 @@ public final class TargetAdministration {
      *         set up so that data would be lost
      */
     public synchronized Added add(TargetRequest wanted) throws TierException {
+        Optional<TargetRecord> replica = records.find(wanted.name()).filter(TargetRequest::isIdle);
+        if (replica.isEmpty() || wanted.setting(TargetOptions.PATH).isEmpty() && wanted.setting(TargetOptions.BUCKET).isEmpty()) {
+            return addOrChange(wanted);
+        }
+        // A secondary's own target replaces the primary's of that name. Failing that, it may be the primary's at another address.
+        records.remove(wanted.name());
+        try {
+            return addOrChange(wanted);
+        } catch (TierException | RuntimeException e) {
+            records.put(replica.get());
+            try {
+                return addOrChange(wanted);
+            } catch (TierException _) {
+                throw e;
+            }
+        }
+    }
+
+    private Added addOrChange(TargetRequest wanted) throws TierException {
         TargetRequest given = wanted.withoutRateLimit();
         TargetProvider provider = providers.of(given.type());
         requireName(given);
@@ -187,6 +206,10 @@ public final class TargetAdministration {
         boolean readOnly = TargetRequest.isReadOnly(request.settings());
         if (readOnly) {
             settings.put(TargetOptions.READ_ONLY, "on");
+        }
+        if (!TargetRequest.isReadOnly(given.settings())) {
+            known.map(record -> record.settings().get(TargetRequest.REPLICA))
+                    .ifPresent(on -> settings.put(TargetRequest.REPLICA, on));
         }
         known.ifPresent(record -> EvacuationSetting.put(settings, EvacuationSetting.of(record.settings())));
         try (CloudStore store = TargetProviders.open(provider, settings, request.credentials())) {
