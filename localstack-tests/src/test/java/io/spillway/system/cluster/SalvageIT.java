@@ -1,5 +1,10 @@
 package io.spillway.system.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.CommandProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,15 +17,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-
-import io.spillway.system.appliance.Bucket;
-import io.spillway.system.appliance.Poll;
-import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A cluster of several groups loses the file of an encrypted, erasure-coded bucket everywhere, and one node its chunks. */
 @Tag("faults")
@@ -85,7 +84,7 @@ class SalvageIT {
             List<Path> chunks = nodes.chunks(0);
             nodes.restartAll();
 
-            await(nodes, "done, 3 restored, 2 rebuilt, 1 doubtful, 150 missing", "salvage", "photos");
+            await(nodes, "done, 153 restored, 2 rebuilt, 1 doubtful", "salvage", "photos");
             assertThat(nodes.chunks(0)).containsAll(chunks);
             await(nodes, "salvage photos --discard", "status", "--json");
             await(nodes, "Check bucket photos-salvaged, then run: spillway salvage photos --discard", "salvage");

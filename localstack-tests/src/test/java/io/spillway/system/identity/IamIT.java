@@ -1,19 +1,19 @@
 package io.spillway.system.identity;
 
-import java.nio.file.Path;
-import java.sql.DriverManager;
-import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.python.PythonTool;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static org.assertj.core.api.Assertions.assertThat;
 /** IAM and STS on one node, through unmodified clients. */
 class IamIT {
     @TempDir
@@ -49,7 +49,7 @@ class IamIT {
         Path restored = folder.resolve("restored");
         assertThat(CommandProcess.run("restore", "--from", "cold", "--type", "directory", "--path", cold, "--yes",
                 "--master-key", data.resolve("master.key"), "--data", restored))
-                .matches(run -> run.code() == 4, "restored, without the object that was only local");
+                .matches(run -> run.code() == 0, "restored, with its inline object");
         try (ApplianceProcess _ = ApplianceProcess.start(ApplianceProcess.Launch.on(restored))) {
             assertThat(CommandProcess.within("identity", "list", "--data", restored).out()).contains("user/alice")
                     .isEqualTo(before);

@@ -1,13 +1,5 @@
 package io.spillway.cluster.directory.engine;
 
-import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -31,6 +23,13 @@ import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Copies of container files, and of the namespace's file. */
 final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
@@ -75,13 +74,11 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     private Copy write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
             throws ObjectStoreException, IOException {
         refuseExisting(file);
+        long needed = since.isPresent() ? 0 : router.read(container, ContainerReads::copyBytes);
         // The estimate goes by the last backup, which says nothing of a copy without the inline objects that it had.
-        long needed = since.isPresent()
-                || (inline instanceof InlineObjects.None && router.level().isAtLeast(FormatLevel.V25))
-                        ? 0
-                        : router.read(container, ContainerReads::copyBytes);
+        boolean mayBeLess = inline instanceof InlineObjects.None && router.level().isAtLeast(FormatLevel.V25);
         long room = DirectoryRoom.forCopy(router.settings(), file) / (inline instanceof InlineObjects.Unheld ? 2 : 1);
-        if (needed > room) {
+        if (needed > room && !mayBeLess) {
             throw noRoom(needed, room, file);
         }
         Kind kind;
