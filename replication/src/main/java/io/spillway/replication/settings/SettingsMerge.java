@@ -61,6 +61,10 @@ final class SettingsMerge {
         if (kind.site() == StateKind.Site.MIRRORED) {
             return primary.equals(ABSENT) && base.equals(ABSENT) ? Verdict.keep(base) : Verdict.COPY;
         }
+        if (kind == StateKind.LIFECYCLE_PAUSES && primary.equals(ABSENT)) {
+            // Its bucket may be replicated later, and then the pause has to travel too.
+            return Verdict.keep(base);
+        }
         // A key that was deleted at the secondary keeps its base, so that a promotion deletes it at the other site too.
         return Verdict.keep(secondary.equals(ABSENT) ? isCredential(kind) ? base : DECLINED : ownOfSecondary);
     }
