@@ -2,6 +2,7 @@ package io.spillway.replication;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +157,22 @@ class SettingsSyncTest extends TwoSites {
         b.pair().promote(false);
 
         assertThat(object(b).lastRead()).contains(LATER);
+    }
+
+    @Test
+    void readingAnOlderVersionDoesNotGiveUpTheOneThatIsLate() throws Exception {
+        pair();
+        b.cutOff();
+        a.put(BUCKET, KEY.value(), bytes(100_000, 1));
+        Path chunk = chunkOf(a);
+        Files.write(chunk, new byte[(int) Files.size(chunk)]);
+        b.fail(SiteOnDisk.Fault.NONE);
+        await("it is late", () -> !late(b).isEmpty());
+        failOver();
+
+        read(b);
+
+        assertThat(b.node().directory().stream().late(bucket(b), Optional.empty(), 10)).hasSize(1);
     }
 
     @Test
