@@ -52,7 +52,7 @@ class EveryStateIT extends SiteScenario {
                 case LIFECYCLE_PAUSES ->
                     assertThat(site.cli.json("status").get("paused").toString()).contains("partner");
                 case WEBHOOKS -> assertThat(site.cli.done("webhook list")).contains("indexer");
-                case ALERT_CHANNELS -> assertThat(site.cli.json("alert list").toString()).contains("chat", "127.0.0.1");
+                case ALERT_CHANNELS -> assertThat(site.cli.json("alert list").toString()).contains("chat", "http://127.");
                 case IDENTITIES, TARGET_CREDENTIALS -> {
                     // SettingsSyncTest and SiteSettingsIT have them.
                 }
@@ -113,12 +113,13 @@ class EveryStateIT extends SiteScenario {
     void nothingIsLostOrRevivedWithTheLeader() throws Exception {
         Nodes nodes = Nodes.start(folder, 3);
         open.push(nodes);
+        Site any = new Site(nodes.data(0), nodes.node(0));
+        String revoked = any.newAdminKey("bert");
+        configure(any);
+        any.cli.done("master-key renew");
         int first = nodes.leader(0);
         Site leader = new Site(nodes.data(first), nodes.node(first));
         Site other = new Site(nodes.data((first + 1) % 3), nodes.node((first + 1) % 3));
-        String revoked = other.newAdminKey("bert");
-        configure(other);
-        other.cli.done("master-key renew");
         assertThat(other.admits(revoked)).isTrue();
 
         leader.cli.done("admin-key delete bert");

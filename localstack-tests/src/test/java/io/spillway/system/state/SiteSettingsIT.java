@@ -39,7 +39,7 @@ class SiteSettingsIT extends SiteScenario {
         a.cli.done("policy pause s3-lifecycle");
         saved.forEach(bucket -> expire(s3, bucket));
         a.cli.done("policy pause s3-lifecycle:paused");
-        assertThat(a.cli.run("policy resume s3-lifecycle").err()).contains("still paused: bucket paused");
+        assertThat(a.cli.run("policy resume s3-lifecycle").out()).contains("still paused: bucket paused");
         a.cli.done("policy run s3-lifecycle --wait");
         a.cli.done("expired restore undeleted old");
 
