@@ -29,12 +29,13 @@ public sealed interface SettingsMessage {
     record Read(long epoch, String name, boolean consent) implements SettingsMessage {}
 
     /**
+     * @param ticket that changes must name, so that one that was held up cannot undo a later comparison
      * @param kinds that the site could read, each as {@code KIND/}
      * @param base each entry's state when the sites last agreed
      * @param baseEpoch in which the site last received settings; 0 for never
      * @param led whether it has been the primary since
      */
-    record Outline(Set<String> kinds, Map<String, String> digests, Map<String, String> base, long baseEpoch,
+    record Outline(long ticket, Set<String> kinds, Map<String, String> digests, Map<String, String> base, long baseEpoch,
             boolean led,
             Set<String> pinned, Set<String> features) implements SettingsMessage {}
 
@@ -52,17 +53,17 @@ public sealed interface SettingsMessage {
     }
 
     /** Stores entries of one kind, each only if the secondary's still has the expected digest. */
-    record Write(long epoch, List<Value> values, Map<String, String> expected) implements SettingsMessage {}
+    record Write(long ticket, List<Value> values, Map<String, String> expected) implements SettingsMessage {}
 
     /**
     * Changes entries of the secondary's base.
     *
     * @param complete whether the base is now that of this epoch
     */
-    record Rebase(long epoch, Map<String, String> base, boolean complete) implements SettingsMessage {}
+    record Rebase(long ticket, Map<String, String> base, boolean complete) implements SettingsMessage {}
 
     /** Ends a comparison. */
-    record Report(long epoch, List<SettingDifference> differences) implements SettingsMessage {}
+    record Report(long ticket, List<SettingDifference> differences) implements SettingsMessage {}
 
     /** Answers {@link Write}, {@link Rebase} and {@link Report}. */
     record Written(List<SettingDifference> refused) implements SettingsMessage {}

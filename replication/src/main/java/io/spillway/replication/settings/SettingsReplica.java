@@ -61,6 +61,8 @@ public final class SettingsReplica {
     private final Map<String, StateTable> tables = new LinkedHashMap<>();
     /** Digests are keyed, because backups hold them and some secrets can be guessed. */
     private final SecretKeySpec key;
+    private volatile long ticket;
+    private long ticketEpoch;
 
     /** @param sharedBefore the accounts that followed the primary below format level 25 */
     public SettingsReplica(SiteContext site, Site peer, Supplier<Predicate<AccountName>> sharedBefore) {
@@ -119,7 +121,9 @@ public final class SettingsReplica {
         switch (request) {
             case SettingsMessage.Read(long epoch, String name, boolean consent) -> {
                 requireEpoch(epoch);
-                record.put(SyncRecord.OWN_NAME, Optional.of(name));
+                ticket = site.random().nextLong();
+ticketEpoch = epoch;
+record.put(SyncRecord.OWN_NAME, Optional.of(name));
                 if (!consent && hasConsent()) {
                     forgetCredentials();
                 }
@@ -129,22 +133,22 @@ public final class SettingsReplica {
             case SettingsMessage.Fetch(List<String> names) -> {
                 return fetch(names);
             }
-            case SettingsMessage.Write(long epoch, var values, var expected) -> {
-                requireEpoch(epoch);
+            case SettingsMessage.Write(long given, var values, var expected) -> {
+requireTicket(given);
                 return write(values, expected);
             }
-            case SettingsMessage.Rebase(long epoch, var base, boolean complete) -> {
-                requireEpoch(epoch);
+            case SettingsMessage.Rebase(long given, var base, boolean complete) -> {
+requireTicket(given);
                 for (Map.Entry<String, String> entry : base.entrySet()) {
                     rebase(entry.getKey(), entry.getValue());
                 }
                 if (complete) {
-                    record.put(EPOCH, Optional.of(Long.toString(epoch)));
+                    record.put(EPOCH, Optional.of(Long.toString(ticketEpoch)));
                     record.flag(LED, false);
                 }
             }
             case SettingsMessage.Report report -> {
-                requireEpoch(report.epoch());
+                requireTicket(report.ticket());
                 keep(report);
             }
             case Outline _,Values _,Written _ -> throw new IOException("the other site sent an answer as a request");
@@ -152,7 +156,14 @@ public final class SettingsReplica {
         return new Written(List.of());
     }
 
-    private void requireEpoch(long epoch) throws IOException {
+    private void requireTicket(long given) throws IOException {
+if (given != ticket) {
+throw new IOException("a later comparison has begun");
+}
+requireEpoch(ticketEpoch);
+}
+
+private void requireEpoch(long epoch) throws IOException {
         if (site.sites().find().filter(peer -> peer.epoch() == epoch).isEmpty()) {
             throw new IOException("the site roles have changed meanwhile");
         }
@@ -181,7 +192,7 @@ public final class SettingsReplica {
                 }
             });
         }
-        return new Outline(kinds, digests, base, epoch, record.has(LED),
+        return new Outline(ticket, kinds, digests, base, epoch, record.has(LED),
                 digests.keySet().stream().filter(name -> table(name).isPinned(idOf(name))).collect(Collectors.toSet()),
                 site.settings().features());
     }
@@ -313,7 +324,7 @@ public final class SettingsReplica {
     }
 
     void keep(SettingsMessage.Report report) throws ObjectStoreException {
-        record.put(REPORT, Optional.of(Cbor.text(report)));
+        record.put(REPORT, Optional.of(Cbor.text(new SettingsMessage.Report(0, report.differences()))));
     }
 
     /** As of the last comparison, which outlasts the primary; empty if there was none. */

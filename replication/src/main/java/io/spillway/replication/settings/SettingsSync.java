@@ -117,7 +117,11 @@ public final class SettingsSync {
         if (!sent.equals(site.node().directory().settingsStamp()) || due.isBefore(site.clock().instant())) {
             compare(peer);
         } else if (unfinished.isPresent()) {
-            unfinished.get().step();
+            // A failure leads to a new comparison, since the ticket may be void.
+Object stamp = sent;
+sent = new Object();
+unfinished.get().step();
+sent = stamp;
         }
     }
 
@@ -202,7 +206,6 @@ public final class SettingsSync {
 
     /** One comparison, and the sending that follows from it. */
     private final class Exchange {
-        private final long epoch;
         private final SettingsMerge merge;
         private final Outline there;
         private final Map<String, String> base;
@@ -211,8 +214,8 @@ public final class SettingsSync {
         private Outline here;
 
         Exchange(Site peer) throws IOException, ObjectStoreException {
-            epoch = peer.epoch();
-            merge = new SettingsMerge(site.self(), peer.id());
+            long epoch = peer.epoch();
+merge = new SettingsMerge(site.self(), peer.id());
             local.record().flag(SettingsReplica.LED, true);
             there = ask(new SettingsMessage.Read(epoch, peer.name(), local.hasConsent()), Outline.class);
             here = local.outline();
@@ -229,7 +232,7 @@ public final class SettingsSync {
                     changes.entrySet().removeAll(there.base().entrySet());
                 }
                 rebase(changes);
-                var _ = ask(new SettingsMessage.Rebase(epoch, Map.of(), /* complete= */ true), Written.class);
+                var _ = ask(new SettingsMessage.Rebase(there.ticket(), Map.of(), /* complete= */ true), Written.class);
             }
         }
 
@@ -367,7 +370,7 @@ public final class SettingsSync {
                     }
                 }
             }
-            var report = new SettingsMessage.Report(epoch, differences.stream()
+            var report = new SettingsMessage.Report(there.ticket(), differences.stream()
                     .sorted(Comparator.comparing(difference -> !difference.blocking())).limit(MAX_REPORTED).toList());
             var _ = ask(report, Written.class);
             local.keep(report);
@@ -394,7 +397,7 @@ public final class SettingsSync {
         /** Sends the first of these entries, removes them from the list, and returns the refusals. */
         private List<SettingDifference> send(List<String> names) throws IOException {
             List<Value> values = local.fetch(batch(names)).values();
-            Written written = ask(new SettingsMessage.Write(epoch, values, expected(values, this::theirs)),
+            Written written = ask(new SettingsMessage.Write(there.ticket(), values, expected(values, this::theirs)),
                     Written.class);
             names.subList(0, values.size()).clear();
             return written.refused();
@@ -418,7 +421,7 @@ public final class SettingsSync {
 
         private void rebase(Map<String, String> changes) throws IOException {
             for (var batch : changes.entrySet().stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
-                var _ = ask(new SettingsMessage.Rebase(epoch,
+                var _ = ask(new SettingsMessage.Rebase(there.ticket(),
                         batch.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)),
                         /* complete= */ false), Written.class);
             }
