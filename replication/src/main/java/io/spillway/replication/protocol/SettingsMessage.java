@@ -35,7 +35,8 @@ public sealed interface SettingsMessage {
      * @param baseEpoch in which the site last received settings; 0 for never
      * @param led whether it has been the primary since
      */
-    record Outline(long ticket, Set<String> kinds, Map<String, String> digests, Map<String, String> base, long baseEpoch,
+    record Outline(long ticket, Set<String> kinds, Map<String, String> digests, Map<String, String> base,
+            long baseEpoch,
             boolean led,
             Set<String> pinned, Set<String> features) implements SettingsMessage {}
 

@@ -122,8 +122,8 @@ public final class SettingsReplica {
             case SettingsMessage.Read(long epoch, String name, boolean consent) -> {
                 requireEpoch(epoch);
                 ticket = site.random().nextLong();
-ticketEpoch = epoch;
-record.put(SyncRecord.OWN_NAME, Optional.of(name));
+                ticketEpoch = epoch;
+                record.put(SyncRecord.OWN_NAME, Optional.of(name));
                 if (!consent && hasConsent()) {
                     forgetCredentials();
                 }
@@ -134,11 +134,11 @@ record.put(SyncRecord.OWN_NAME, Optional.of(name));
                 return fetch(names);
             }
             case SettingsMessage.Write(long given, var values, var expected) -> {
-requireTicket(given);
+                requireTicket(given);
                 return write(values, expected);
             }
             case SettingsMessage.Rebase(long given, var base, boolean complete) -> {
-requireTicket(given);
+                requireTicket(given);
                 for (Map.Entry<String, String> entry : base.entrySet()) {
                     rebase(entry.getKey(), entry.getValue());
                 }
@@ -157,13 +157,13 @@ requireTicket(given);
     }
 
     private void requireTicket(long given) throws IOException {
-if (given != ticket) {
-throw new IOException("a later comparison has begun");
-}
-requireEpoch(ticketEpoch);
-}
+        if (given != ticket) {
+            throw new IOException("a later comparison has begun");
+        }
+        requireEpoch(ticketEpoch);
+    }
 
-private void requireEpoch(long epoch) throws IOException {
+    private void requireEpoch(long epoch) throws IOException {
         if (site.sites().find().filter(peer -> peer.epoch() == epoch).isEmpty()) {
             throw new IOException("the site roles have changed meanwhile");
         }

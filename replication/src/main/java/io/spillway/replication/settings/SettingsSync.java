@@ -118,10 +118,10 @@ public final class SettingsSync {
             compare(peer);
         } else if (unfinished.isPresent()) {
             // A failure leads to a new comparison, since the ticket may be void.
-Object stamp = sent;
-sent = new Object();
-unfinished.get().step();
-sent = stamp;
+            Object stamp = sent;
+            sent = new Object();
+            unfinished.get().step();
+            sent = stamp;
         }
     }
 
@@ -215,7 +215,7 @@ sent = stamp;
 
         Exchange(Site peer) throws IOException, ObjectStoreException {
             long epoch = peer.epoch();
-merge = new SettingsMerge(site.self(), peer.id());
+            merge = new SettingsMerge(site.self(), peer.id());
             local.record().flag(SettingsReplica.LED, true);
             there = ask(new SettingsMessage.Read(epoch, peer.name(), local.hasConsent()), Outline.class);
             here = local.outline();

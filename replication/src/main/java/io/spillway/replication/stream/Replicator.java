@@ -389,8 +389,8 @@ public final class Replicator implements AutoCloseable {
                 || (members.namespace().contains(account) && directory.containersOf(account).isEmpty());
         // Below format level 25, accounts travel with the buckets, and only those that the secondary needs.
         boolean bucketsOnly = settings.isActive();
-// Keys, holds and functions are there before the buckets that they guard.
-settings.compare(site);
+        // Keys, holds and functions are there before the buckets that they guard.
+        settings.compare(site);
         Answered answer = link.say(new Message.Accounts(as, bucketsOnly ? List.of() : members.keys().share(shared),
                 bucketsOnly ? Map.of() : limits, sent, others,
                 site.buckets(), site.strict(), targets.keysOf(there),
@@ -402,9 +402,9 @@ settings.compare(site);
                     : "the other site answered " + answer);
         }
         if (!sent.stream().map(ContainerEntry::ref).allMatch(sender.progress()::containsKey)) {
-// A pause needs its bucket, and has to precede the lifecycle rules.
-settings.compare(site);
-}
+            // A pause needs its bucket, and has to precede the lifecycle rules.
+            settings.compare(site);
+        }
         if (bucketsOnly) {
             functions.end();
         } else if (levelThere >= FormatLevel.V24.number() && directory.levels().current().isAtLeast(FormatLevel.V24)) {

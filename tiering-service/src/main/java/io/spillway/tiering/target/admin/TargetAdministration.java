@@ -160,7 +160,8 @@ public final class TargetAdministration {
      */
     public synchronized Added add(TargetRequest wanted) throws TierException {
         Optional<TargetRecord> replica = records.find(wanted.name()).filter(TargetRequest::isIdle);
-        if (replica.isEmpty() || wanted.setting(TargetOptions.PATH).isEmpty() && wanted.setting(TargetOptions.BUCKET).isEmpty()) {
+        if (replica.isEmpty()
+                || wanted.setting(TargetOptions.PATH).isEmpty() && wanted.setting(TargetOptions.BUCKET).isEmpty()) {
             return addOrChange(wanted);
         }
         // A secondary's own target replaces the primary's of that name. Failing that, it may be the primary's at another address.
