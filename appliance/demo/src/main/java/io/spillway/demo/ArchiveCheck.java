@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.spillway.admin.TransferAnswer.Volume;
@@ -35,9 +36,12 @@ record ArchiveCheck(S3Door s3, Path source, Narration narration, long objects) {
         return new Volume(count.sum(), bytes.sum());
     }
 
-    /** The bytes of links are compared after the export. */
-    String readBack() throws DemoException {
+    /** Compares regular files, except those with the given keys. The bytes of links are compared after an export. */
+    String readBack(Set<String> lost) throws DemoException {
         return each("Reading objects", (name, seen) -> {
+            if (lost.contains(name.key())) {
+                return true;
+            }
             String read = s3.readWhole(name, seen.size()).whole();
             Path file = below(source, name);
             if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) {
@@ -46,7 +50,7 @@ record ArchiveCheck(S3Door s3, Path source, Narration narration, long objects) {
             try (InputStream bytes = Files.newInputStream(file)) {
                 return Fingerprint.digest(bytes).equals(read);
             }
-        }) + " objects, 0 lost, 0 changed";
+        }) + " objects, %,d lost, 0 changed".formatted(lost.size());
     }
 
     String compareWith(Path exported) throws DemoException {

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 
@@ -62,31 +63,32 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
     }
 
     void give() throws Exception {
-        TransferAnswer imported = narration.step("Import the folder with its real ages", this::importFolder);
+        TransferAnswer imported = narration.step("Import the folder with its real ages",
+                () -> importFolder(terminal(), folder, source));
         Volume promised = narration.step("Ask for the bill", this::bill);
         narration.step("Apply the policy, and run it by the real clock", () -> move(promised));
         ArchiveCheck check = new ArchiveCheck(appliance.s3(), source, narration,
                 imported.progress().copied().objects());
         narration.step("Read every object back over S3, and compare it with its file",
-                () -> narration.line(check.readBack()));
+                () -> narration.line(check.readBack(Set.of())));
         narration.step("Export everything, and compare the two folders", () -> {
             terminal().show("export", DemoPolicy.BUCKET, folder.exported(), "--wait");
             narration.line(check.compareWith(folder.exported()));
         });
     }
 
-    private TransferAnswer importFolder() throws Exception {
+    static TransferAnswer importFolder(Terminal terminal, DemoFolder folder, Path source) throws Exception {
         List<Object> words = new ArrayList<>(List.of("import", source, DemoPolicy.BUCKET, "--wait"));
         Path own = folder.path().toRealPath();
         if (own.startsWith(source) && !own.equals(source)) {
             words.addAll(List.of("--exclude", "/" + source.relativize(own)));
         }
-        terminal().show(words.toArray());
-        return AdminClient.read(terminal().run("transfers", "list", "--json"), TransferAnswer[].class)[0];
+        terminal.show(words.toArray());
+        return AdminClient.read(terminal.run("transfers", "list", "--json"), TransferAnswer[].class)[0];
     }
 
-    /** What the bill says would move at once. The target does not exist yet, so it is priced as a real service. */
-    private Volume bill() throws Exception {
+    static void writePolicy(Narration narration, CommandText commands, DemoFolder folder, Duration age)
+            throws IOException {
         String policy = """
                 apiVersion: spillway/v1
                 policy: %s
@@ -99,6 +101,11 @@ record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder,
         Files.writeString(folder.policy(), policy);
         narration.command("cat " + commands.command(folder.policy()));
         narration.line(policy);
+    }
+
+    /** What the bill says would move at once. The target does not exist yet, so it is priced as a real service. */
+    private Volume bill() throws Exception {
+        writePolicy(narration, commands, folder, age);
         String target = DemoRule.TARGET + "=" + cloud.place();
         terminal().show("policy", "simulate", folder.policy(), "--target", target);
         List<BillAnswer.Week> atOnce = AdminClient

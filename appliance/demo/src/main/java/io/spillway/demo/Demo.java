@@ -2,6 +2,7 @@ package io.spillway.demo;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Option;
                 + " also after the appliance was killed in the middle. Each step prints the command that does it by hand.",
         "With --from and files older than 30 days, the folder is imported with its real ages, priced, tiered by the real clock,"
                 + " read back and exported. That needs disk space for three copies of it.",
-        "With --sites 2, a second appliance follows the first and takes over when that is killed.",
+        "With --sites 2, a second appliance follows the first and takes over when that is killed."
+                + " With --from too, the folder is tiered, both sites are lost, and it is restored from the target and compared.",
         "With --nodes 3, three nodes are one appliance, and any of them may fail. With --nodes 6, they grow to six.",
         "Then the appliance stays up until Ctrl-C."}, footer = {"%nExamples:", "  spillway demo",
                 "  spillway demo --from ~/Pictures", "  spillway demo --sites 2",
@@ -100,6 +102,10 @@ public final class Demo implements Callable<Integer> {
         }
         Path source = from.or(() -> home).map(path -> path.toAbsolutePath().normalize())
                 .orElseThrow(() -> new DemoException("no folder to take files from: name one with --from"));
+        if (from.isPresent() && sites == 2 && Files.isDirectory(source)) {
+            tourOfDisasters(source.toRealPath());
+            return;
+        }
         Optional<Duration> age = from.isPresent() && sites + nodes == 2 ? ArchiveTour.ageFor(source) : Optional.empty();
         if (age.isPresent()) {
             tourOfArchive(source.toRealPath(), age.get());
@@ -160,6 +166,35 @@ public final class Demo implements Callable<Integer> {
                 appliance) -> new ArchiveTour(narration, commands, folder, remote, appliance, source, age)::give);
     }
 
+    private void tourOfDisasters(Path source) throws Exception {
+        DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
+        narration.line("""
+                archive   %s, which is only read
+                folder    %s, with the logs""".formatted(source, commands.shorten(folder.path())));
+        try (Children children = Children.bound()) {
+            try (DisasterTour tour = new DisasterTour(narration, commands, folder, children, source)) {
+                ApplianceChild restored = tour.give();
+                narration.line("\nThe tour is over after %s: nothing tiered was lost, nothing was changed."
+                        .formatted(narration.soFar()));
+                stayUp(children, folder, restored);
+            } catch (Exception e) {
+                children.awaitEndIfSignalled();
+                throw e;
+            }
+        }
+    }
+
+    private void stayUp(Children children, DemoFolder folder, ApplianceChild appliance) throws Exception {
+        if (!exit) {
+            narration.line(
+                    "dashboard  %s\nS3         %s, with the keys in %s\n\nThe appliance stays up until Ctrl-C."
+                            .formatted(appliance.pages(), appliance.s3Address(),
+                                    commands.shorten(folder.credentials())));
+            children.stayWith(appliance.process());
+            throw new DemoException("the appliance has ended by itself; its log is " + folder.log());
+        }
+    }
+
     private void onOneNode(DemoFolder folder, BiFunction<DemoCloud, ApplianceChild, Narration.Work> tour)
             throws Exception {
         try (Children children = Children.bound()) {
@@ -169,14 +204,7 @@ public final class Demo implements Callable<Integer> {
                     tour.apply(remote, appliance).run();
                     narration.line("\nThe tour is over after %s: nothing was lost, nothing was changed.".formatted(
                             narration.soFar()));
-                    if (!exit) {
-                        narration.line(
-                                "dashboard  %s\nS3         %s, with the keys in %s\n\nThe appliance stays up until Ctrl-C."
-                                        .formatted(appliance.pages(), appliance.s3Address(),
-                                                commands.shorten(folder.credentials())));
-                        children.stayWith(appliance.process());
-                        throw new DemoException("the appliance has ended by itself; its log is " + folder.log());
-                    }
+                    stayUp(children, folder, appliance);
                 }
             } catch (Exception e) {
                 children.awaitEndIfSignalled();

@@ -2,14 +2,20 @@ package io.spillway.demo;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
 import io.spillway.appliance.command.SpillwayCommand;
-/** Runs commands against the demo's appliance. */
-record Terminal(Narration narration, CommandText commands, DemoFolder folder) {
+
+/** Runs commands against one of the demo's appliances. */
+record Terminal(Narration narration, CommandText commands, DemoFolder folder, Path data) {
     /** The exit code of a command that has listed what it could not do. */
     private static final int PARTLY = 4;
+
+    Terminal(Narration narration, CommandText commands, DemoFolder folder) {
+        this(narration, commands, folder, folder.appliance());
+    }
 
     /** Prints the command and its output. */
     void show(Object... words) throws DemoException {
@@ -40,6 +46,6 @@ record Terminal(Narration narration, CommandText commands, DemoFolder folder) {
     }
 
     private List<Object> withData(Object... words) {
-        return Stream.concat(Stream.of(words), Stream.of("--data", folder.appliance())).toList();
+        return Stream.concat(Stream.of(words), Stream.of("--data", data)).toList();
     }
 }

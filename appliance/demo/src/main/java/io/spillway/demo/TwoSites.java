@@ -75,6 +75,12 @@ final class TwoSites implements AutoCloseable {
 
     static TwoSites start(Narration narration, CommandText commands, DemoFolder folder, Children children)
             throws Exception {
+        List<ApplianceChild> sites = startSites(narration, commands, folder, children);
+        return new TwoSites(narration, commands, folder, children, sites.getFirst(), sites.getLast());
+    }
+
+    static List<ApplianceChild> startSites(Narration narration, CommandText commands, DemoFolder folder,
+            Children children) throws Exception {
         return narration.step("Start two appliances, which stand for two sites", () -> {
             // A site that follows has the keys of the other one.
             Path credentials = folder.site(PARIS).resolve("credentials");
@@ -82,8 +88,7 @@ final class TwoSites implements AutoCloseable {
                     Launch.at(PARIS_PORT, folder.site(PARIS), folder.siteLog(PARIS), credentials),
                     Launch.at(LYON_PORT, folder.site(LYON), folder.siteLog(LYON), credentials));
             launches.forEach(launch -> narration.command(commands.spillway(launch.arguments().toArray())));
-            List<ApplianceChild> sites = ApplianceChild.start(children, launches);
-            return new TwoSites(narration, commands, folder, children, sites.getFirst(), sites.getLast());
+            return ApplianceChild.start(children, launches);
         });
     }
 
@@ -122,7 +127,7 @@ final class TwoSites implements AutoCloseable {
      *
      * @param late so many objects may lack their bytes
      */
-    private void awaitEverything(ApplianceChild primary, Instant before, int late) throws Exception {
+    static void awaitEverything(ApplianceChild primary, Instant before, int late) throws Exception {
         long end = System.nanoTime() + PATIENCE.toNanos();
         SiteAnswer site = primary.administration().site();
         while (site.complete() == null || !site.complete().isAfter(before) || site.buckets().isEmpty()

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +94,7 @@ class DemoIT {
     @Test
     @Tag("faults")
     void picturesGetThumbnailsAndTagsAndAreTieredByTag() throws Exception {
-        try (Demo demo = Demo.start(folder, "--functions", "--exit")) {
+        try (Demo demo = Demo.onItsOwnFiles(folder, "--functions", "--exit")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
             assertThat(demo.output()).contains("thumbnails/inbox/file-6  128 x 96 pixels",
                     "month,account,place,policy");
@@ -140,12 +141,27 @@ class DemoIT {
     @Test
     @Tag("faults") // SecondSiteIT covers most of it
     void ofTwoSitesOneIsLostAndComesBack() throws Exception {
-        try (Demo demo = Demo.start(folder, "--exit", "--sites", "2")) {
+        try (Demo demo = Demo.onItsOwnFiles(folder, "--exit", "--sites", "2")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
             assertThat(demo.output()).containsPattern("killed with [\\d,]+ of [\\d,]+ more files acknowledged")
                     .containsPattern("lyon took its first write [\\d.]+ s after the kill")
                     .containsPattern("[\\d,]+ objects, \\d+ missing, 0 changed")
                     .contains("both sites hold the same").contains("The tour is over after");
+        }
+    }
+
+    @Test
+    @Tag("faults")
+    void aTreeOutlivesBothSitesAndWhatWasNeverTieredIsNamed() throws Exception {
+        for (String old : List.of("README.md", "small/one.txt", "large/three hundred.jpg")) {
+            Files.setLastModifiedTime(folder.resolve("files").resolve(old),
+                    FileTime.from(Instant.parse("2020-01-01T00:00:00Z")));
+        }
+        write(new Random(SEED), "large/new.jpg", 200_000);
+        try (Demo demo = Demo.start(folder, "--exit", "--sites", "2")) {
+            assertThat(demo.end(TOUR)).as(demo.output()).isZero();
+            assertThat(demo.output()).contains("tiered at paris: 3 objects", "tiered at lyon: 3 objects",
+                    "never tiered, and lost with the sites: large/new.jpg", " objects, 1 lost, 0 changed");
         }
     }
 
@@ -208,12 +224,15 @@ class DemoIT {
     /** A demo on the files, as a process. */
     private record Demo(Process process, Path data, Path log) implements AutoCloseable {
         static Demo start(Path folder, String... options) throws IOException {
+            return onItsOwnFiles(folder,
+                    Stream.concat(Stream.of("--from", folder.resolve("files").toString()), Stream.of(options))
+                            .toArray(String[]::new));
+        }
+
+        static Demo onItsOwnFiles(Path folder, String... options) throws IOException {
             Path data = folder.resolve("demo");
             Path log = folder.resolve("output");
             List<String> command = new ArrayList<>(List.of(LAUNCHER.toString(), "demo", "--data", data.toString()));
-            if (!List.of(options).contains("--functions")) {
-                command.addAll(List.of("--from", folder.resolve("files").toString()));
-            }
             command.addAll(List.of(options));
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                     .redirectOutput(log.toFile());
