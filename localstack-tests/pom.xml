@@ -37,6 +37,9 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3-transfer-manager</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>auth</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-auth-aws</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-auth-spi</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>identity-spi</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>regions</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sdk-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>aws-core</artifactId><scope>test</scope></dependency>

@@ -1,0 +1,145 @@
+package io.spillway.system.thrasher;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A bucket that records what is acknowledged of it. */
+final class ModelBucket {
+    /** Policies tier the keys with this prefix. */
+    static final String COLD = "cold/";
+    private static final String CHECKSUM = "x-amz-checksum-sha256";
+    private static final String ENCRYPTION = "x-amz-server-side-encryption";
+    private static final String LOCK = "x-amz-object-lock-mode";
+    private static final String NOTE = "x-amz-meta-note";
+
+    final Tenant tenant;
+    final String name;
+    final Fact existence;
+    /** By subresource. */
+    final Map<String, Fact> settings = new TreeMap<>();
+    /** By key, or by key and version as in a URL. */
+    final Map<String, Fact> objects = new TreeMap<>();
+    /** The only site that has it, if it is not replicated. */
+    Optional<Site> home = Optional.empty();
+    /** The start of its last acknowledged backup. */
+    Instant backedUp = Instant.EPOCH;
+
+    ModelBucket(Tenant tenant, String name) {
+        this.tenant = tenant;
+        this.name = name;
+        existence = new Fact("bucket " + this, tenant, site -> read(site, "?location", _ -> Fact.PRESENT));
+    }
+
+    private interface Summary {
+        String of(Client.Response response) throws Exception;
+    }
+
+    private String read(Site site, String rest, Summary summary) throws Exception {
+        Client.Response response = tenant.client.send(site.s3(), "GET", "/" + name + rest, new byte[0],
+                Map.of("x-amz-checksum-mode", "ENABLED"));
+        return switch (response.status()) {
+            case 200 -> summary.of(response);
+            case 404 -> Fact.ABSENT;
+            default -> response.toString();
+        };
+    }
+
+    Stream<Fact> facts() {
+        return Stream.of(List.of(existence), settings.values(), objects.values()).flatMap(Collection::stream);
+    }
+
+    /** The keys that hold an object. */
+    List<String> keys() {
+        return objects.keySet().stream().filter(key -> !key.contains("?") && objects.get(key).exists()).toList();
+    }
+
+    boolean has(String subresource) {
+        return settings.containsKey(subresource) && settings.get(subresource).exists();
+    }
+
+    String path(String key) {
+        return "/" + name + "/" + key;
+    }
+
+    void create(Site site) throws Exception {
+        tenant.client.change(site, "PUT", "/" + name, "");
+        existence.acknowledge(Fact.PRESENT);
+    }
+
+    /** @param essence a pattern for the part of the document that has to come back */
+    void configure(Site site, String subresource, String essence, String document) throws Exception {
+        UnaryOperator<String> summary = text -> Pattern.compile(essence).matcher(text).results().findFirst()
+                .map(found -> found.group()).orElse(Fact.ABSENT);
+        tenant.client.change(site, "PUT", "/" + name + "?" + subresource, document);
+        settings.computeIfAbsent(subresource, _ -> new Fact(subresource + " of " + this, tenant,
+                at -> read(at, "?" + subresource, response -> summary.apply(response.text()))))
+                .acknowledge(summary.apply(document));
+    }
+
+    private Fact object(String key) {
+        return objects.computeIfAbsent(key, _ -> new Fact(this + "/" + key, tenant,
+                site -> read(site, "/" + key,
+                        got -> String.join(" ", Client.digest("MD5", got.body()), got.header("ETag"),
+                                got.header(CHECKSUM), got.header(NOTE), got.header(ENCRYPTION), got.header(LOCK),
+                                got.header("x-amz-tagging-count")))));
+    }
+
+    enum Upload {
+        SINGLE, MULTIPART
+    }
+
+    void put(Site site, String key, byte[] body, Upload upload) throws Exception {
+        Map<String, String> headers = new HashMap<>(Map.of(NOTE, "n" + body.length, "x-amz-tagging", "a=b&c=d"));
+        if (has("object-lock")) {
+            headers.putAll(Map.of(LOCK, "GOVERNANCE", "x-amz-object-lock-retain-until-date",
+                    Instant.now().plus(Duration.ofDays(2)).truncatedTo(ChronoUnit.SECONDS).toString()));
+        }
+        String checksum = Client.digest("SHA-256", body);
+        String etag;
+        Client.Response done;
+        if (upload == Upload.SINGLE) {
+            headers.put(CHECKSUM, checksum);
+            done = tenant.client.change(site, "PUT", path(key), body, headers);
+            etag = done.header("ETag");
+        } else {
+            headers.put("x-amz-checksum-algorithm", "SHA256");
+            String open = path(key) + "?uploadId=" + tenant.client
+                    .change(site, "POST", path(key) + "?uploads", new byte[0], headers).element("UploadId");
+            String part = tenant.client.change(site, "PUT", open + "&partNumber=1", body, Map.of(CHECKSUM, checksum))
+                    .header("ETag");
+            done = tenant.client.change(site, "POST", open, """
+                    <CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>%s</ETag>
+                    <ChecksumSHA256>%s</ChecksumSHA256></Part></CompleteMultipartUpload>""".formatted(part, checksum));
+            etag = done.element("ETag");
+            checksum = done.element("ChecksumSHA256");
+        }
+        String value = String.join(" ", Client.digest("MD5", body), etag, checksum, headers.get(NOTE),
+                has("encryption") ? "AES256" : "", headers.getOrDefault(LOCK, ""), "2");
+        object(key).acknowledge(value);
+        if (has("versioning")) {
+            object(key + "?versionId=" + done.header("x-amz-version-id")).acknowledge(value);
+        }
+    }
+
+    /** @param key with or without a version; a version must not be the current one */
+    void delete(Site site, String key) throws Exception {
+        tenant.client.change(site, "DELETE", path(key), new byte[0],
+                has("object-lock") ? Map.of("x-amz-bypass-governance-retention", "true") : Map.of());
+        Optional.ofNullable(objects.get(key)).ifPresent(fact -> fact.acknowledge(Fact.ABSENT));
+    }
+
+    @Override
+    public String toString() {
+        return tenant.qualified(name);
+    }
+}

@@ -1,0 +1,194 @@
+package io.spillway.system.thrasher;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.system.thrasher.Plan.Feature;
+
+/** Planned work within a site. None of it may lose anything. */
+final class OperatorActions {
+    static final List<Action> ALL = List.of(new Action("tier", 12, OperatorActions::tier),
+            new Action("recall", 2, OperatorActions::recall),
+            new Action("back-up", 3, on -> on.backUp(on.any(on.targets))),
+            new Action("save-from-expiry", 6, Feature.LIFECYCLE, OperatorActions::saveFromExpiry),
+            new Action("rotate-recovery-key", 4, OperatorActions::rotateRecoveryKey),
+            new Action("rotate-master-key", 3, on -> on.any(on.sites()).run(Site.DEFAULT, "master-key renew")),
+            new Action("evacuate", 3, on -> on.plan.targets() > (on.has(Feature.MIRRORS) ? 2 : 1),
+                    OperatorActions::evacuate),
+            new Action("shred", 5, on -> on.tenants.stream().anyMatch(Tenant::isLeaver), OperatorActions::shred),
+            new Action("drain", 2, OperatorActions::drain),
+            new Action("join", 5, on -> on.pairing.isEmpty() && on.primary.nodes.size() < on.plan.nodes(),
+                    OperatorActions::join),
+            new Action("upgrade", 25, on -> !on.isUpgraded(), OperatorActions::upgrade));
+
+    private OperatorActions() {}
+
+    static String policyOf(ModelBucket bucket) {
+        return bucket.name.substring(bucket.name.indexOf(bucket.tenant.account));
+    }
+
+    static void tier(Deployment on) throws Exception {
+        ModelBucket bucket = on.any(ClientActions.writable(on));
+        ClientActions.put(on, bucket, ModelBucket.COLD + on.newName("new"));
+        tier(on, bucket);
+    }
+
+    static void tier(Deployment on, ModelBucket bucket) throws Exception {
+        on.note("tier " + bucket);
+        on.primary.run(bucket.tenant.namespace, "policy run --at +1h --wait --limit 2m", policyOf(bucket));
+        bucket.keys().stream().filter(key -> key.startsWith(ModelBucket.COLD))
+                .forEach(key -> bucket.objects.get(key).tiered = true);
+    }
+
+    private static void recall(Deployment on) throws Exception {
+        ModelBucket bucket = on.any(ClientActions.writable(on));
+        tier(on, bucket);
+        bucket.facts().forEach(fact -> fact.tiered = false);
+        on.primary.run(bucket.tenant.namespace, "recall --yes --wait --limit 2m --stay 0s", bucket.name, "--prefix",
+                ModelBucket.COLD);
+    }
+
+    /** A lifecycle rule is due for an object, and the operator protects the object in one of four ways. */
+    private static void saveFromExpiry(Deployment on) throws Exception {
+        Tenant tenant = on.any(on.tenants.stream().filter(other -> !other.isLeaver()).toList());
+        String way = on.any(List.of("paused", "held", "recalled", "undeleted"));
+        ModelBucket bucket = ClientActions.emptyBucket(on, tenant, way);
+        String key = ModelBucket.COLD + "saved";
+        if (way.equals("paused")) {
+            expireAll(on, bucket);
+            on.primary.run(tenant.namespace, "policy pause s3-lifecycle:" + bucket.name);
+        }
+        ClientActions.put(on, bucket, key);
+        if (way.equals("held")) {
+            on.applyPolicy(on.primary, tenant, bucket.name, bucket.name, "hold: {}");
+        } else if (way.equals("recalled")) {
+            on.primary.run(tenant.namespace, "recall --yes --wait --stay forever", bucket.name + "/" + key);
+        }
+        expireAll(on, bucket);
+        runLifecycle(on);
+        if (way.equals("undeleted")) {
+            Unavailable.await("the expiry", () -> {
+                runLifecycle(on);
+                return bucket.objects.get(key).probe.read(on.primary);
+            }, Fact.ABSENT::equals);
+            on.primary.run(tenant.namespace, "expired restore", bucket.name, key);
+        }
+        // Otherwise a recovery point could rightly fall between the rule and the protection.
+        on.secure();
+    }
+
+    private static void expireAll(Deployment on, ModelBucket bucket) throws Exception {
+        bucket.configure(on.primary, "lifecycle", "2020-01-01", """
+                <LifecycleConfiguration><Rule><ID>all</ID><Status>Enabled</Status><Filter/>
+                <Expiration><Date>2020-01-01T00:00:00Z</Date></Expiration></Rule></LifecycleConfiguration>""");
+    }
+
+    /** What midnight would do. */
+    static void runLifecycle(Deployment on) throws Exception {
+        if (on.atPrimary().anyMatch(bucket -> bucket.has("lifecycle"))) {
+            on.primary.run(Site.DEFAULT, "policy run s3-lifecycle");
+        }
+    }
+
+    static void rotateRecoveryKey(Deployment on) throws Exception {
+        Files.writeString(on.recoveryKey,
+                on.primary.json(Site.DEFAULT, "recovery renew --yes").get("recoveryKey").asText());
+        on.primary.run(Site.DEFAULT, "recovery check --recovery-key", on.recoveryKey);
+        // The operator keeps the old key until the recovery point has passed the rotation.
+        on.synchronise();
+    }
+
+    /** The target stays, so that later policy runs move the objects back. */
+    private static void evacuate(Deployment on) throws Exception {
+        List<String> ends = new ArrayList<>(List.of("t0", "t" + (on.plan.targets() - 1)));
+        Collections.shuffle(ends, on.random);
+        tier(on);
+        on.note(String.join(" to ", ends));
+        on.primary.run(Site.DEFAULT, "target evacuate --yes --wait --limit 2m", ends.getFirst(), "--to",
+                ends.getLast());
+        on.primary.run(Site.DEFAULT, "target evacuate --stop", ends.getFirst());
+    }
+
+    private static void shred(Deployment on) throws Exception {
+        on.secure();
+        Set<String> destroyed = keyFiles(on);
+        on.primary.run(Site.DEFAULT, "account shred --yes", Tenant.LEAVER);
+        on.tenants.removeIf(Tenant::isLeaver);
+        on.synchronise();
+        Set<String> left = keyFiles(on);
+        destroyed.removeAll(left);
+        Set<String> ids = destroyed.stream().map(OperatorActions::keyId).collect(Collectors.toSet());
+        Thrasher.require(left.stream().filter(file -> ids.contains(keyId(file)))
+                .map(file -> "a copy of the shredded key remains: " + file).toList());
+        for (ModelBucket bucket : on.model.buckets.stream().filter(any -> any.tenant.isLeaver()).toList()) {
+            on.model.buckets.remove(bucket);
+            for (String key : bucket.keys()) {
+                Model.Denial read = site -> bucket.tenant.client.send(site.s3(), "GET", bucket.path(key))
+                        .status() == 200;
+                for (Site site : on.sites()) {
+                    for (Site.Node node : site.nodes) {
+                        Unavailable.await("the shredding at " + node,
+                                () -> bucket.tenant.client.send(node.process.s3(), "GET", bucket.path(key)).status(),
+                                status -> status != 200);
+                    }
+                }
+                on.model.deny("reading the shredded " + bucket + "/" + key, read);
+            }
+        }
+    }
+
+    private static Set<String> keyFiles(Deployment on) throws Exception {
+        Set<String> files = new TreeSet<>();
+        for (Deployment.Target target : on.targets) {
+            Unavailable.retry(target.listing()).stream().filter(file -> file.contains("/keys/"))
+                    .forEach(file -> files.add(target.namespace() + "~" + target.name() + "/" + file));
+        }
+        return files;
+    }
+
+    private static String keyId(String file) {
+        return file.replaceFirst(".*/keys/([0-9a-f]+).*", "$1");
+    }
+
+    static JsonNode volume(Site site, Path folder) throws Exception {
+        return Unavailable.retry(() -> site.json(Site.DEFAULT, "services").get("volumes").valueStream()
+                .filter(volume -> volume.get("folder").asText().equals(folder.toString())).findFirst()
+                .orElseThrow(() -> new Unavailable("no volume is listed at " + folder)));
+    }
+
+    private static void drain(Deployment on) throws Exception {
+        Path folder = on.any(on.any(on.primary.nodes).volumes);
+        on.note(on.folder.relativize(folder).toString());
+        String id = volume(on.primary, folder).get("volume").asText();
+        on.primary.run(Site.DEFAULT, "services drain", id);
+        Unavailable.await("an empty volume", () -> volume(on.primary, folder),
+                volume -> volume.path("copies").asLong(-1) == 0);
+        on.primary.run(Site.DEFAULT, "services unlock", id);
+    }
+
+    private static void join(Deployment on) throws Exception {
+        on.primary.pristine = false;
+        on.primary.growTo(on.plan.nodes());
+    }
+
+    private static void upgrade(Deployment on) throws Exception {
+        for (Site site : on.random.nextBoolean() ? on.sites() : on.sites().reversed()) {
+            site.lib = on.build;
+            for (Site.Node node : site.nodes) {
+                on.note(node.toString());
+                node.stop();
+                site.start();
+                ClientActions.write(on);
+            }
+            site.run(Site.DEFAULT, "upgrade finish --yes");
+        }
+        on.secure();
+    }
+}

@@ -1,0 +1,209 @@
+package io.spillway.system.thrasher;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.cluster.Nodes;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.function.CommandLine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The processes of one cluster. Requests and commands go to its working nodes in turn. */
+final class Site implements AutoCloseable {
+    static final String DEFAULT = "default";
+    private static final ObjectMapper JSON = new ObjectMapper();
+    /** The export lets a release use its AOT cache too. */
+    private static final String[] JVM = {"-XX:+UseSerialGC", "-Xmx256m",
+            "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED"};
+
+    final List<Node> nodes = new CopyOnWriteArrayList<>();
+    /** Whether every object was written with its full redundancy across nodes, and has lost none. */
+    boolean pristine = true;
+    Path lib;
+    private final Path folder;
+    private final List<String> settings;
+    private final AtomicInteger turn = new AtomicInteger();
+    private int machines;
+
+    final class Node {
+        final Path data = folder.resolve("node-" + machines++);
+        /** Not at 127.0.0.1, where an outgoing connection could take the port while the node is down. */
+        final String address = "127.0.0.52:" + Nodes.freePorts();
+        final List<Path> volumes = new ArrayList<>();
+        volatile ApplianceProcess process;
+        volatile boolean serving;
+        private boolean started;
+
+        private Node(int disks) throws IOException {
+            IntStream.range(0, disks).forEach(disk -> volumes.add(data.resolve("volume-" + disk)));
+        }
+
+        private Launch launch() {
+            return Launch.on(data).of(lib).withJvmOptions(JVM).with(settings.toArray(String[]::new)).with(
+                    "cluster.address=" + address,
+                    "volumes=" + volumes.stream().map(Path::toString).collect(Collectors.joining(",")));
+        }
+
+        /** The options of a command that opens the data directory itself. */
+        List<Object> configuration() {
+            List<Object> options = new ArrayList<>(List.of("--data", data));
+            launch().settings().forEach(setting -> options.addAll(List.of("--set", setting)));
+            return options;
+        }
+
+        void start() throws Exception {
+            join("");
+        }
+
+        void join(String invitation) throws Exception {
+            process = ApplianceProcess.start(launch().joining(invitation));
+            started = true;
+            serving = true;
+        }
+
+        void kill() throws IOException {
+            serving = false;
+            if (started) {
+                started = false;
+                Files.writeString(folder.resolve(data.getFileName() + ".log"), process.output(),
+                        StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                process.close();
+            }
+        }
+
+        void stop() throws Exception {
+            serving = false;
+            assertThat(process.stop()).as("exit code of %s", this).isZero();
+            kill();
+        }
+
+        @Override
+        public String toString() {
+            return Site.this + "/" + data.getFileName();
+        }
+    }
+
+    Site(Path folder, Path lib, List<String> settings) throws IOException {
+        this.folder = Files.createDirectories(folder);
+        this.lib = lib;
+        this.settings = settings;
+    }
+
+    /** The first node has the disks to hold erasure-coded objects alone, and a spare. */
+    Node newNode() throws IOException {
+        nodes.add(new Node(nodes.isEmpty() ? 4 : 2));
+        return nodes.getLast();
+    }
+
+    void growTo(int count) throws Exception {
+        while (nodes.size() < count) {
+            String invitation = nodes.isEmpty() ? "" : json(DEFAULT, "cluster invite").get("token").asText();
+            newNode().join(invitation);
+        }
+    }
+
+    /** All at once, since each waits for a quorum. */
+    void start() throws Exception {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<Node> start : nodes.stream().filter(node -> !node.serving).map(node -> threads.submit(() -> {
+                node.start();
+                return node;
+            })).toList()) {
+                start.get();
+            }
+        }
+        awaitNodes();
+    }
+
+    void awaitNodes() throws Exception {
+        Unavailable.await("all nodes of " + this, () -> json(DEFAULT, "cluster status"),
+                status -> !status.findValuesAsText("answers").contains("false"));
+    }
+
+    boolean isUp() {
+        return nodes.stream().anyMatch(node -> node.serving);
+    }
+
+    Node next() throws Unavailable {
+        List<Node> serving = nodes.stream().filter(node -> node.serving).toList();
+        if (serving.isEmpty()) {
+            throw new Unavailable(this + " is down");
+        }
+        return serving.get(turn.getAndIncrement() % serving.size());
+    }
+
+    URI s3() throws Unavailable {
+        return next().process.s3();
+    }
+
+    CommandProcess attempt(String namespace, String words, Object... more) throws Unavailable {
+        return new CommandLine(List.of("--data", next().data, "--namespace", namespace)).run(words, more);
+    }
+
+    /** Repeats a command until it succeeds, as an operator would while a cluster elects its leader. */
+    String run(String namespace, String words, Object... more) throws Exception {
+        return Unavailable.await("spillway %s %s at %s".formatted(words, List.of(more), this),
+                () -> attempt(namespace, words, more), command -> {
+                    assertThat(command.code()).as(command.err()).isNotEqualTo(2);
+                    // With 4, "lost" says that its list is not empty.
+                    return command.code() == 0 || command.code() == 4 && words.equals("lost");
+                }).out();
+    }
+
+    JsonNode json(String namespace, String words, Object... more) throws Exception {
+        return JSON.readTree(run(namespace, words, Stream.concat(Stream.of(more), Stream.of("--json")).toArray()));
+    }
+
+    /** Runs a command that opens a data directory. Only another build needs a process for that. */
+    CommandProcess offline(String words, List<Object> options) throws Exception {
+        if (lib.equals(PackagedAppliance.lib())) {
+            return new CommandLine(options).run(words);
+        }
+        List<String> command = PackagedAppliance.command(lib, PackagedAppliance.Cache.STARTUP,
+                List.of(JVM));
+        command.addAll(List.of(words.split(" ", -1)));
+        options.forEach(option -> command.add(option.toString()));
+        Path out = folder.resolve("command.out");
+        Path err = folder.resolve("command.err");
+        Process process = new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile()).start();
+        try {
+            assertThat(process.waitFor(5, TimeUnit.MINUTES)).as("%s ends", words).isTrue();
+            return new CommandProcess(process.exitValue(), Files.readString(out), Files.readString(err));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Kills every node. */
+    @Override
+    public void close() throws IOException {
+        for (Node node : nodes) {
+            node.kill();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return folder.getFileName().toString();
+    }
+}

@@ -1,0 +1,155 @@
+package io.spillway.system.thrasher;
+
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.system.command.CommandProcess;
+import io.spillway.system.thrasher.Plan.Feature;
+
+/** What happens between two sites. */
+final class SiteActions {
+    static final List<Action> ALL = List.of(
+            new Action("pair", 20, on -> on.plan.sites() == 2 && on.pairing.isEmpty(), Deployment::pair),
+            new Action("cut", 3, on -> on.pairing.isPresent(), SiteActions::cut),
+            new Action("drill", 2, SiteActions::canPromote, SiteActions::drill),
+            new Action("switch-over", 7, SiteActions::canPromote, on -> switchOver(on, "site promote --yes")),
+            new Action("fail-back", 5, on -> canPromote(on) && !on.has(Feature.UNREPLICATED_BUCKETS),
+                    on -> switchOver(on, "site fail-back --yes")),
+            new Action("fail-over", 8, SiteActions::canPromote, SiteActions::failOverAndReturn),
+            new Action("lose-site", 5, SiteActions::canPromote, SiteActions::loseSite));
+
+    private SiteActions() {}
+
+    private static boolean canPromote(Deployment on) {
+        return on.pairing.isPresent() && on.isUpgraded();
+    }
+
+    private static void cut(Deployment on) throws Exception {
+        Relay link = on.pairing.orElseThrow().link();
+        link.cut = true;
+        ClientActions.work(on);
+        OperatorActions.tier(on);
+        link.cut = false;
+    }
+
+    private static void drill(Deployment on) throws Exception {
+        on.synchronise();
+        for (ModelBucket bucket : on.model.buckets) {
+            if (bucket.home.isEmpty()) {
+                Thrasher.require(on.model.violations(on.secondary(), bucket, _ -> false));
+            }
+        }
+        for (String namespace : on.namespaces) {
+            on.primary.run(namespace, "site verify");
+            on.primary.run(namespace, "site drill");
+        }
+    }
+
+    private static void switchOver(Deployment on, String command) throws Exception {
+        ClientActions.work(on);
+        promote(on, command);
+        on.secure();
+    }
+
+    private static void promote(Deployment on, String command) throws Exception {
+        Deployment.Pairing before = on.pairing.orElseThrow();
+        on.note(command + " at " + before.secondary());
+        for (String namespace : on.namespaces) {
+            before.secondary().run(namespace, command);
+        }
+        on.pairing = Optional.of(new Deployment.Pairing(on.primary, before.link()));
+        on.primary = before.secondary();
+        if (on.hasLevel25()) {
+            on.formerRecoveryKeys.add(Files.readString(on.recoveryKey));
+        }
+        // The new primary may hold on its own disks what the former one had tiered.
+        on.model.replicatedFacts().forEach(fact -> fact.tiered = false);
+        if (!on.hasLevel25()) {
+            for (Deployment.Target target : on.targets) {
+                on.primary.run(target.namespace(), "target take-over --yes", target.name());
+            }
+        }
+    }
+
+    /** Loses the primary, mostly with writes that the secondary lacks. Returns what had been acknowledged. */
+    private static Map<Fact, String> failOver(Deployment on) throws Exception {
+        if (on.random.nextBoolean()) {
+            on.synchronise();
+        }
+        Relay link = on.pairing.orElseThrow().link();
+        if (on.random.nextInt(4) > 0) {
+            on.note("cut the link");
+            link.cut = true;
+        }
+        ClientActions.work(on);
+        on.primary.close();
+        link.cut = false;
+        Map<Fact, String> acknowledged = on.model.replicatedFacts()
+                .collect(Collectors.toMap(fact -> fact, Fact::value));
+        for (String namespace : on.namespaces) {
+            Instant stated = Instant.parse(
+                    on.secondary().json(namespace, "site status").path("complete").asText(Instant.EPOCH.toString()));
+            on.note("recovery point of " + namespace + ": " + stated);
+            Instant point = Collections.max(List.of(stated, on.model.replicated));
+            on.model.replicatedFacts().filter(fact -> fact.tenant.namespace.equals(namespace))
+                    .forEach(fact -> fact.mayRollBackTo(point));
+        }
+        promote(on, "site promote --lost --yes");
+        on.check(fact -> fact.changedSince(on.model.replicated));
+        return acknowledged;
+    }
+
+    private static void loseSite(Deployment on) throws Exception {
+        failOver(on);
+        for (String namespace : on.namespaces) {
+            on.primary.run(namespace, "site remove --yes");
+        }
+        on.pairing = Optional.empty();
+        on.check(fact -> fact.changedSince(on.model.replicated));
+        on.model.discardLost(on.primary);
+        on.secure();
+    }
+
+    /** No client writes between the failover and the return, so nothing conflicts: every write has to come back. */
+    private static void failOverAndReturn(Deployment on) throws Exception {
+        Map<Fact, String> acknowledged = failOver(on);
+        Instant point = on.model.replicated;
+        on.note(on.secondary() + " returns");
+        on.secondary().start();
+        on.synchronise();
+        acknowledged.keySet().forEach(fact -> fact.mayRollBackTo(point));
+        for (ModelBucket bucket : on.model.buckets) {
+            if (bucket.home.isEmpty()) {
+                takeLeftBehind(on, bucket);
+                // A version is taken under a new ID, and a delete only by its key.
+                bucket.facts().filter(fact -> !fact.name.contains("?") && !acknowledged.get(fact).equals(Fact.ABSENT))
+                        .forEach(fact -> fact.acknowledge(acknowledged.get(fact)));
+            }
+        }
+        // The sites merge their settings.
+        on.model.settings.forEach(setting -> setting.acknowledge(acknowledged.get(setting)));
+        on.secure();
+    }
+
+    private static void takeLeftBehind(Deployment on, ModelBucket bucket) throws Exception {
+        String namespace = bucket.tenant.namespace;
+        if (on.primary.json(namespace, "site left-behind list", bucket.name).isEmpty()) {
+            return;
+        }
+        CommandProcess taken = on.primary.attempt(namespace, "site left-behind take --all", bucket.name);
+        on.note(bucket + ": " + (taken.out() + taken.err()).strip());
+        on.primary.attempt(namespace, "site left-behind drop --all --yes", bucket.name);
+        // Superseded versions with a lock cannot be dropped.
+        for (JsonNode left : on.primary.json(namespace, "site left-behind list", bucket.name)) {
+            on.primary.attempt(namespace, "site left-behind take", bucket.name, left.get("key").asText(),
+                    "--version-id",
+                    left.get("version").asText(), "--as", "taken/" + left.get("version").asText());
+        }
+    }
+}

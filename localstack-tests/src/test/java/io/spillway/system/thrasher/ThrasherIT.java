@@ -1,0 +1,69 @@
+package io.spillway.system.thrasher;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.release.Release;
+import io.spillway.system.thrasher.Plan.Feature;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The fixed seeds of CI, or those that the properties in docs/thrasher.md choose. */
+@Tag("faults")
+class ThrasherIT {
+    private static final String FIXED_SEEDS = "779,152";
+
+    private static List<String> listed(String property, String otherwise) {
+        return Stream.of(System.getProperty(property, otherwise).split(",", -1)).filter(word -> !word.isEmpty())
+                .toList();
+    }
+
+    static Stream<Plan> plans() {
+        Set<String> without = Set.copyOf(listed("thrasher.without", ""));
+        assertThat(without).as("thrasher.without").isSubsetOf(Stream.concat(Thrasher.ACTIONS.stream().map(Action::name),
+                Stream.of(Feature.values()).map(Feature::toString)).toList());
+        int minutes = Integer.getInteger("thrasher.minutes", 0);
+        Instant end = Instant.now().plus(Duration.ofMinutes(minutes));
+        Stream<Long> seeds = minutes == 0
+                ? listed("thrasher.seeds", FIXED_SEEDS).stream().map(Long::valueOf)
+                : Stream.iterate(new Random().nextLong(1_000, 1_000_000_000), _ -> Instant.now().isBefore(end),
+                        seed -> seed + 1);
+        return seeds.map(seed -> new Plan(seed, Integer.getInteger("thrasher.steps", minutes == 0 ? 8 : 16), without));
+    }
+
+    private static Path build() throws Exception {
+        String build = System.getProperty("thrasher.build", PackagedAppliance.lib().toString());
+        return build.startsWith("FORMAT_") ? Release.valueOf(build).lib() : Path.of(build).toAbsolutePath();
+    }
+
+    @ParameterizedTest
+    @MethodSource("plans")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void nothingIsLostSilently(Plan plan, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+        Instant begun = Instant.now();
+        String outcome = "FAILED";
+        try {
+            outcome = "passed " + Thrasher.run(plan, build(), folder);
+        } catch (AssertionError e) {
+            // A long run reports its failures only at the end.
+            outcome += ", see " + Files.writeString(folder.resolve("failure.txt"), e.getMessage());
+            throw e;
+        } finally {
+            System.out.printf("%s, %d s, %s%n", plan, Duration.between(begun, Instant.now()).toSeconds(), outcome);
+        }
+    }
+}
