@@ -76,6 +76,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     private List<String> failOver() throws Exception {
         primary.close();
         var _ = following.promote(true);
+        following.remove();
         return secondary.routes().targets().takeOver("cold").details();
     }
 
@@ -149,7 +150,8 @@ class RestoreAfterFailoverTest extends DisasterScenario {
 
         assertThat(answer(restore("cold", "--rehearse", "--former-recovery-key", retired)).problems()).isEmpty();
         assertThat(answer(
-                restore("cold", "--rehearse", "--former-owner", first.cluster(), "--former-recovery-key", retired))
+                restore("cold", "--rehearse", "--former-owner", first.cluster(), "--former-recovery-key", retired,
+                        "--master-key", folder.resolve("a/data/master.key")))
                 .problems()).isEmpty();
         CommandRun run = restore("cold");
 
@@ -162,7 +164,6 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     void aTargetWithTheFormerOwnersOnlyCopyKeepsItsKeys() throws Exception {
         failOver();
         secondary.delete("hot-1", "k");
-        following.remove();
         await(() -> {
             ahead = ahead.plusDays(8);
             var _ = secondary.routes().engine().collect();

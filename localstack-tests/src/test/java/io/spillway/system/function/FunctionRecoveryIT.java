@@ -74,7 +74,7 @@ class FunctionRecoveryIT {
         Path data = folder.resolve("restored");
         var cli = CommandLine.of(data);
         assertThat(cli.run("restore --yes --from cold --type directory --path", cold, "--master-key",
-                old.resolve("master.key")).code()).as("restored, without the object that was only local").isEqualTo(4);
+                old.resolve("master.key")).code()).as("restored, with its inline object").isZero();
         try (var appliance = startDamaged(data, "current/f");
                 var bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "notes")) {
             bucket.put("a", TEXT);

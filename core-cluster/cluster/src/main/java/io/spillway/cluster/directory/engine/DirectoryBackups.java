@@ -1,5 +1,13 @@
 package io.spillway.cluster.directory.engine;
 
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -23,13 +31,6 @@ import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
-import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 
 /** Copies of container files, and of the namespace's file. */
 final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
