@@ -179,13 +179,13 @@ class FormatLevelsTest extends RebuildScenario {
         put(bucket, "a");
         FileCopy backup = copyOf(bucket);
         directory.close();
-        sql(bucketFile("old"), "PRAGMA user_version=23");
+        sql(bucketFile("old"), "PRAGMA user_version=99");
         directory = open("old");
         assertThatThrownBy(() -> current(bucket, "a")).isInstanceOf(ObjectStoreException.Unavailable.class)
                 .hasMessageContaining("a newer release");
         assertThat(directory.damages()).isEmpty();
 
-        sql(backup.file(), "PRAGMA user_version=23");
+        sql(backup.file(), "PRAGMA user_version=99");
         assertThatThrownBy(() -> rebuild(Optional.empty(), backup)).isInstanceOf(IOException.class)
                 .hasMessageContaining("a newer release");
 
