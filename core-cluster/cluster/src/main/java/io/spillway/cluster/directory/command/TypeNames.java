@@ -24,7 +24,8 @@ final class TypeNames {
             WriteCondition.class, Cause.class, Movement.class, TransitionState.class, GarbageNote.class, Advance.class,
             ObjectLock.Change.class, Section.Item.class);
 
-    static final Map<Class<?>, String> NAMES = Map.ofEntries(
+    // Without the type arguments, javac spends a third of this module's compile time on inferring them.
+    static final Map<Class<?>, String> NAMES = Map.<Class<?>, String>ofEntries(
             Map.entry(ContainerCommand.CreateFile.class, "create-file"),
             Map.entry(ContainerCommand.CloseFile.class, "close-file"),
             Map.entry(ContainerCommand.DropFile.class, "drop-file"),
