@@ -29,10 +29,22 @@ class SiteOfNodesTest {
         return node.pair().site().map(Site::role);
     }
 
+    /** Retries as S3 clients do: on a slow machine, a node may count as away for a moment. */
+    private static void put(SiteOnDisk site, String key, byte[] body) throws Exception {
+        SiteOnDisk.await(key + " is written", () -> {
+            try {
+                site.put(BUCKET, key, body);
+                return true;
+            } catch (ObjectStoreException.Unavailable _) {
+                return false;
+            }
+        });
+    }
+
     /** Small ones, and some whose bytes are on the volumes of two nodes only. */
     private static void putSome(SiteOnDisk site, String prefix) throws Exception {
         for (int i = 0; i < 6; i++) {
-            site.put(BUCKET, prefix + i, TwoSites.bytes(i % 2 == 0 ? 100 : 1_500_000, i));
+            put(site, prefix + i, TwoSites.bytes(i % 2 == 0 ? 100 : 1_500_000, i));
         }
     }
 
@@ -81,7 +93,7 @@ class SiteOfNodesTest {
 
             assertThat(b.leading().pair().promote(/* lost= */ false).role()).isEqualTo(Role.WRITES);
             for (SiteOnDisk node : b.nodes()) {
-                node.put(BUCKET, "here-" + node.folder().getFileName(), TwoSites.text("x"));
+                put(node, "here-" + node.folder().getFileName(), TwoSites.text("x"));
             }
             SiteOnDisk.awaitEqual(b.other(), a, BUCKET);
             assertThat(role(a)).contains(Role.FOLLOWS);

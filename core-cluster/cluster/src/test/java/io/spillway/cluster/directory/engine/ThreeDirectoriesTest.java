@@ -48,6 +48,7 @@ class ThreeDirectoriesTest {
     private static final AccountName ACCOUNT = new AccountName("default");
     private static final long MUCH = 64 << 20;
     private static final long NOTHING = 0;
+    private static final String MARK = "mark";
 
     @TempDir
     Path folder;
@@ -263,6 +264,7 @@ class ThreeDirectoriesTest {
         away.engine().awaitOthers();
         long last = away.engine().appliedIndex();
         away.close();
+        Files.createFile(away.path().resolve(MARK));
         Writes writes = new Writes(new Random(1));
         long end = System.nanoTime() + NodesTogether.PATIENCE.toNanos();
         while (Stream.of(a, b, c).filter(node -> node != away).anyMatch(node -> firstKept(node) <= last + 1)) {
@@ -287,9 +289,9 @@ class ThreeDirectoriesTest {
         }
     }
 
-    /** Whether a member has replaced its files by those of another one since it was opened. */
+    /** Whether a member has replaced its files by those of another one since its folder was marked. */
     private static boolean hasCopied(Node node) {
-        return node.engine().registryChanges() >= 1L << 40;
+        return Files.notExists(node.path().resolve(MARK));
     }
 
     @Test
@@ -331,6 +333,7 @@ class ThreeDirectoriesTest {
                 assertThat(fresh).exists();
                 return;
             }
+            Files.createFile(live.resolve(MARK));
             // From the end back to the kill.
             Files.createFile(live.resolve(DirectoryCopy.WHOLE));
             Files.move(kept, former);
