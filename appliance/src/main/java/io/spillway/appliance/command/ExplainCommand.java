@@ -130,7 +130,7 @@ final class ExplainCommand implements Callable<Integer> {
 
     private String restoreCommand(NamespaceName namespace, List<String> version) {
         List<String> where = namespace.isDefault() ? List.of() : List.of("--namespace", namespace.value());
-        return command(object.key().startsWith("-")
+        return command(object.key().startsWith("-") || object.key().startsWith("@")
                 ? List.of(List.of("spillway", "expired", "restore", object.bucket()), version, where,
                         List.of("--", object.key()))
                 : List.of(List.of("spillway", "expired", "restore", object.bucket(), object.key()), version, where));

@@ -94,7 +94,9 @@ public final class SpillwayCommand {
     public static int run(PrintWriter out, PrintWriter err, String... words) {
         // To make all commands takes longer than most of them run.
         List<Part> wanted = PARTS.stream().filter(part -> words.length > 0 && part.name.equals(words[0])).toList();
-        return commandLine(out, err, wanted.isEmpty() ? PARTS : wanted).execute(words);
+        // A key may begin with @, and picocli would read it as a file of arguments even after "--".
+        return commandLine(out, err, wanted.isEmpty() ? PARTS : wanted).setExpandAtFiles(!List.of(words).contains("--"))
+                .execute(words);
     }
 
     /** All commands, printing to these, and more than these. */
@@ -107,8 +109,7 @@ public final class SpillwayCommand {
         Arrays.stream(more).forEach(line::addSubcommand);
         parts.forEach(part -> line.addSubcommand(part.command.apply(out)));
         // Escape sequences are taken out of all that is printed, so the help has none.
-        // A key may begin with @, so no argument names a file of further arguments.
-        return line.setExpandAtFiles(false).setExecutionStrategy(new EmptyArguments())
+        return line.setExecutionStrategy(new EmptyArguments())
                 .setCaseInsensitiveEnumValuesAllowed(true).setOut(out).setErr(err)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                 .setParameterExceptionHandler(SpillwayCommand::sayWhatIsWrong)

@@ -1,15 +1,17 @@
 package io.spillway.appliance.command;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Each command ends in an empty word, as from an unset variable. No appliance runs. */
+/** Words as from an unset variable, or that look like a file of arguments. No appliance runs. */
 class EmptyArgumentsTest {
     @TempDir
     Path data;
@@ -27,6 +29,14 @@ class EmptyArgumentsTest {
 
         assertThat(run.err()).contains(" is empty");
         assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void aFileOfArgumentsIsReadUnlessTheOptionsAreEnded() throws Exception {
+        String file = "@" + Files.writeString(data.resolve("arguments"), "--help");
+
+        assertThat(CommandRun.of("version", "@" + Files.writeString(data.resolve("none"), "")).code()).isZero();
+        assertThat(CommandRun.of("version", "--", file).err()).contains(file);
     }
 
     @ParameterizedTest

@@ -89,6 +89,7 @@ class TypingMistakesTest {
             POST /v1/expired/films/drop         | {'key':null}                                | 'key' is null
             POST /v1/expired/films/drop         | {} {'key':'a'}                              | text follows
             POST /v1/expired/films/drop         | ['a']                                       | must be a JSON object
+            POST /v1/site/left-behind/drop      | {'bucket':'films','key':null}               | 'key' is null
             POST /v1/expired/films/drop?key=a   | {}                                          | belongs in the body
             POST /v1/keys                       | {'account':'a','read_only':true}            | did you mean 'readOnly'
             POST /v1/keys                       | {'account':'a','expiry':'1d'}               | did you mean 'expires'
@@ -130,6 +131,8 @@ class TypingMistakesTest {
                 "{'account':'a','readOnly':'True','bucket':null}")) {
             assertThat(send("POST /v1/keys", body).body()).contains("secretAccessKey", "\"rights\":\"read");
         }
+        assertThat(send("POST /v1/policies/lifecycles/resume", "{'bucket':null,'account':null}").statusCode())
+                .isEqualTo(200);
         assertThat(send("POST /v1/expired/films/drop", "{}").statusCode()).isEqualTo(200);
         assertThat(send("POST /v1/buckets/films/quota", "{'objects':5}").statusCode()).isEqualTo(200);
     }

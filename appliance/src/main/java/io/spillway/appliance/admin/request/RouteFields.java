@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -87,7 +86,7 @@ final class RouteFields {
             } else if (field.getValue() != null) {
                 requireNotEmpty(name, field.getValue(), fields.keySet());
                 FieldTypes.check(name, field.getValue(), type);
-            } else if (rules.selectsAllByDefault() && fields.values().stream().allMatch(Objects::isNull)) {
+            } else if (rules.selectsAll(fields)) {
                 // Beside a value, null is how generated clients leave a field out.
                 throw new Mistake(name, "is null, which would select everything; give it a value, or leave it out");
             }

@@ -53,9 +53,10 @@ record RouteRules(String method, String path) {
         return !reads() && !(method.equals("POST") && HARMLESS.contains(path));
     }
 
-    /** Whether a body without fields means every object or bucket. */
-    boolean selectsAllByDefault() {
-        return path.matches(".*/(drop|restore|take|lifecycles/resume)");
+    /** Whether this body means every object, because no field narrows it. */
+    boolean selectsAll(Map<?, ?> body) {
+        return path.matches(".*/(drop|restore|take)") && body.entrySet().stream().allMatch(
+                field -> field.getValue() == null || path.startsWith("site/") && "bucket".equals(field.getKey()));
     }
 
     /** Whether this field may be the empty text, in a request that has the given ones. */
