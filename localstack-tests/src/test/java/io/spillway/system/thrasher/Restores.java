@@ -134,7 +134,7 @@ final class Restores {
         on.pairing = Optional.empty();
         resume(on, survivors);
         for (ModelBucket bucket : withoutBackup) {
-            restored.run(bucket.tenant.namespace, "salvage --discard --yes", bucket.name);
+            restored.run(bucket.tenant.namespace, "salvage --discard --force --yes", bucket.name);
         }
         List<String> violations = on.model.violations(restored, fact -> !fact.tiered && !onVolumes.contains(fact));
         if (survivors != Survivors.VOLUMES_TOO && lost.nodes.size() == 1 && on.random.nextBoolean()) {
