@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -37,6 +38,7 @@ import io.spillway.tiering.keys.RecoveredKeys.Missing;
 import io.spillway.tiering.keys.RecoveryKey;
 import io.spillway.tiering.target.RestoreSource;
 import io.spillway.tiering.target.TargetProviders;
+import io.spillway.tiering.target.TargetRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -155,7 +157,7 @@ final class RestoreCommand implements Callable<Integer> {
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,
                 problems.isEmpty(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
                 List.copyOf(restored.report().reach().fenced().keySet()),
-                RestoreProblems.notes(restored.report()));
+                RestoreProblems.notes(restored));
     }
 
     private String text(RestoreAnswer restored, Path data) {
@@ -279,12 +281,23 @@ final class RestoreCommand implements Callable<Integer> {
         }
 
         /** What is worth knowing, and no loss. */
-        static List<String> notes(RestoreReport report) {
-            return Stream.concat(inherited(report).map(RestoreProblems::sentence), report.reach().formerOwners()
+        static List<String> notes(NodeRestore.Restored restored) {
+            RestoreReport report = restored.report();
+            List<String> notes = new ArrayList<>(Stream.concat(inherited(report).map(RestoreProblems::sentence), report
+                    .reach().formerOwners()
                     .stream()
                     .map(owner -> "to read the buckets as a former owner left them, restore with --former-owner "
                             + owner))
-                    .toList();
+                    .toList());
+            report.reach().plainSettings()
+                    .ifPresent(target -> notes.add("the newest settings come from the unencrypted target " + target
+                            + " and are not authenticated; if others can write there, review accounts, targets and policies"));
+            if (restored.newEndpoint()) {
+                notes.add("target " + restored.from()
+                        + " has a new endpoint, so the restored appliance cannot be rolled back"
+                        + " to a release below format level 25");
+            }
+            return notes;
         }
 
         private static void targets(NodeRestore.Restored restored, List<String> problems) {
@@ -293,14 +306,24 @@ final class RestoreCommand implements Callable<Integer> {
                 told.add(target.name());
                 problems.add("target " + target.name() + ", which holds bytes of "
                         + Plural.count(target.versions(), "object")
-                        + "; add it again with its credentials: spillway target add " + target.name());
+                        + "; add it again with its credentials: spillway target add " + target.name()
+                        + takeOver(restored.report(), target.name()));
             });
             restored.report().rebuilt().dropped().targets().keySet().stream()
                     .filter(name -> !told.contains(name) && !name.equals(restored.from()))
                     .forEach(name -> problems
                             .add("target " + name
                                     + ", whose credentials were encrypted with the lost master key; add it again: spillway target add "
-                                    + name));
+                                    + name + takeOver(restored.report(), name)));
+        }
+
+        /** Adding a target does not fence the lost node there. Another site's target is not to be taken. */
+        private static String takeOver(RestoreReport report, String target) {
+            return report.reach().fenced().isEmpty()
+                    || TargetRequest.isReadOnly(report.rebuilt().dropped().targets().getOrDefault(target, Map.of()))
+                            ? ""
+                            : ". It may hold newer backups. To give those up and fence the lost node there, then run: spillway target take-over "
+                                    + target;
         }
 
         private static String sentence(Finding finding) {
@@ -311,6 +334,10 @@ final class RestoreCommand implements Callable<Integer> {
                 case Finding.NameTaken(var account, var name, var owner) ->
                     "the former owner's bucket " + name + " of account " + account
                             + ", whose name another bucket has now; to read it, restore with --former-owner " + owner;
+                case Finding.StaleCopy(var account, var name, var owner) ->
+                    "the former owner's changes to bucket " + name + " of account " + account
+                            + ", whose replication had ended or was incomplete; to read them, restore with --former-owner "
+                            + owner;
                 case Finding.WithoutFile(var _, var account, var name) -> "bucket " + name + " of account " + account
                         + ", of which there is no copy; it answers 503 and holds its name";
                 case Finding.WithoutRow(var _, var account, var name) -> "the settings of bucket " + name

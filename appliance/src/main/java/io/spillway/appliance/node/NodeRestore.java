@@ -90,7 +90,7 @@ public final class NodeRestore {
      */
     public record Restored(NodeIdentity identity, String from, RestoreReport report,
             List<Rebuilt.Target> missingTargets,
-            Optional<Path> lostList) {
+            Optional<Path> lostList, boolean newEndpoint) {
         public Restored {
             missingTargets = List.copyOf(missingTargets);
         }
@@ -222,7 +222,7 @@ public final class NodeRestore {
                     };
             lost.flush();
             List<Rebuilt.Target> missing = register(data, report, from, targets);
-            return new Restored(identity, from.target().name(), report, missing, lost.file());
+            return new Restored(identity, from.target().name(), report, missing, lost.file(), from.hasNewEndpoint());
         }
     }
 

@@ -74,7 +74,7 @@ final class TargetFactory {
     TargetAdministration administration(TargetRecords records, TargetProviders providers, OpenTargets targets,
             PolicyRegistry policies, AccountKeys keys) {
         var references = new TargetReferences(policies, directory.candidates(), directory.remoteObjects(),
-                directory.transitions(), directory.garbage());
+                directory.transitions(), directory.garbage(), directory.stream());
         return new TargetAdministration(records, providers, targets, references, identity.cluster(), keys,
                 directory::accounts, directory.levels());
     }

@@ -103,4 +103,20 @@ class InlineBackupTest extends DisasterScenario {
         assertThat(isInTarget("free-1")).isFalse();
         assertThat(isInTarget("free-2")).isTrue();
     }
+
+    @Test
+    void anOlderBackupInTheSameTargetSuppliesWhatTheNewestLeavesOut() throws Exception {
+        put("index");
+        backUp(node, "cold");
+        rule(node, "docs", "object.key.startsWith(\"index\")", "hold: {}");
+        ahead = ahead.plusDays(1);
+        put("later");
+        backUp(node, "cold");
+        node.close();
+
+        CommandRun run = restore("cold");
+
+        assertThat(answer(run).problems()).isEmpty();
+        assertThat(start(run).read("docs", "index")).isEqualTo(small("index"));
+    }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.transport.PeerCall;
@@ -28,6 +29,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     private final NodeIdentity first = NodeIdentity.fresh(Clock.systemUTC());
     private TierOnDisk primary;
     private TierOnDisk secondary;
+    private SitePair leading;
     private SitePair following;
     private HttpServer door;
 
@@ -59,7 +61,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
         backUp(primary, "cold");
         deleteBucket(primary, "scrap");
         backUp(primary, "cold");
-        SitePair leading = primary.pair(first.cluster());
+        leading = primary.pair(first.cluster());
         leading.add("b", List.of(URI.create("http://127.0.0.1:" + door.getAddress().getPort())),
                 following.invite(Optional.empty()), "a");
         leading.replicate(List.of("hot-*"), List.of());
@@ -186,5 +188,58 @@ class RestoreAfterFailoverTest extends DisasterScenario {
         for (String id : secondary.routes().keys().destroyed()) {
             assertThat(files("cold", "/keys/" + id)).isEmpty();
         }
+    }
+
+    @Test
+    void aBucketThatWasCreatedAgainWithoutReplicationIsNotTakenForDeleted() throws Exception {
+        deleteBucket(primary, "hot-2");
+        await(() -> secondary.engine().findContainer(new ContainerName("hot-2")).isEmpty());
+        leading.replicate(List.of("hot-1"), List.of());
+        tier(primary, "hot-2", "k", "cold");
+        backUp(primary, "cold");
+        failOver();
+        backUp(secondary, "cold");
+
+        assertThat(answer(restore("cold", "--rehearse")).buckets()).extracting(bucket -> bucket.name())
+                .contains("hot-2");
+
+        secondary.createBucket("hot-2");
+        backUp(secondary, "cold");
+        assertThat(answer(restore("cold", "--rehearse")).problems()).singleElement().asString()
+                .contains("bucket hot-2");
+    }
+
+    @Test
+    void aKeptCopyDoesNotHideTheFormerOwnersLaterChanges() throws Exception {
+        leading.end(List.of("hot-1", "hot-2"));
+        tier(primary, "hot-1", "later", "cold");
+        failOver();
+        tier(secondary, "hot-1", "own", "cold");
+        backUp(secondary, "cold");
+
+        assertThat(answer(restore("cold", "--rehearse")).problems()).singleElement().asString()
+                .contains("bucket hot-1", "--former-owner " + first.cluster());
+    }
+
+    @Test
+    void replicationLagIsNoFindingOfARestore() throws Exception {
+        door.stop(0);
+        primary.put("hot-1", "unsent", new byte[1]);
+        backUp(primary, "cold");
+        failOver();
+        backUp(secondary, "cold");
+
+        assertThat(answer(restore("cold", "--rehearse")).problems()).isEmpty();
+    }
+
+    @Test
+    void aTakeoverWarnsOfKeptCopiesAndReusedNames() throws Exception {
+        leading.end(List.of("hot-1"));
+        tier(primary, "hot-1", "later", "cold");
+        failOver();
+        secondary.createBucket("archive");
+
+        assertThat(secondary.routes().targets().takeOver("cold").details())
+                .anyMatch(line -> line.contains("(archive, hot-1)"));
     }
 }

@@ -2,6 +2,7 @@ package io.spillway.appliance.command;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.tiering.backup.BackupRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,11 +18,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class RestoreCheckTest extends DisasterScenario {
+    private final NodeIdentity identity = NodeIdentity.fresh(Clock.systemUTC());
     private TierOnDisk node;
 
     @BeforeEach
     void tierAndCheck() throws Exception {
-        node = start("old");
+        node = start("old", identity);
         addTarget(node, "cold", "encryption", "on");
         tier(node, "docs", "k", "cold");
         check();
@@ -91,5 +94,23 @@ class RestoreCheckTest extends DisasterScenario {
 
         assertThat(restored.routes().policies().newest("docs")).isPresent();
         assertThat(restored.read("docs", "later")).hasSize(1);
+    }
+
+    @Test
+    void settingsThatChangedJustBeforeARestartAreBackedUpAfterIt() throws Exception {
+        rule(node, "docs", "object.age > days(9)", "tier: cold");
+        node.close();
+        List<Path> before = files("cold", "/backups/namespace/");
+        node = start("old", identity);
+
+        await(() -> {
+            node.routes().backups().runDue();
+            try (Stream<Path> now = Files.list(before.getFirst().getParent())) {
+                return !before.containsAll(now.toList());
+            }
+        });
+        node.close();
+
+        assertThat(start(restore("cold")).routes().policies().newest("docs")).isPresent();
     }
 }

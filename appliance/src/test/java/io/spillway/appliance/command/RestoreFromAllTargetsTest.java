@@ -1,6 +1,7 @@
 package io.spillway.appliance.command;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Set;
 
 import io.spillway.appliance.wiring.TierOnDisk;
@@ -86,5 +87,26 @@ class RestoreFromAllTargetsTest extends DisasterScenario {
 
         assertThat(restored.routes().keys().destroyed()).isEqualTo(destroyed);
         assertThatThrownBy(() -> restored.read("docs", "first")).isInstanceOf(ObjectStoreException.class);
+    }
+
+    @Test
+    void aTargetThatMustBeAddedAgainMustAlsoBeTakenOver() throws Exception {
+        old.close();
+        for (Path settings : files("cold", "/backups/namespace/")) {
+            Files.delete(settings);
+        }
+
+        assertThat(answer(restore("cold")).problems()).filteredOn(line -> line.contains("target add deep"))
+                .singleElement().asString().contains("target take-over deep", "newer backups");
+    }
+
+    @Test
+    void settingsFromAPlainTargetAreCalledUnauthenticated() throws Exception {
+        addTarget(old, "plain", "encryption", "off");
+        old.routes().backups().close();
+        backUp(old, "cold", "plain");
+
+        assertThat(answer(restore("cold", "--rehearse")).notes()).singleElement().asString()
+                .contains("target plain", "not authenticated");
     }
 }

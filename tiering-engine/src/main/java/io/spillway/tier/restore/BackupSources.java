@@ -121,6 +121,12 @@ final class BackupSources {
 
     /** One backup, and all of its file in the same target. */
     record Found(Opened target, StoredBackups.Entry copy, List<StoredBackups.Entry> all) {
+        /** This backup and those that it builds on. */
+        List<Found> chain() {
+            return new StoredBackups(all).chain(copy.name()).stream().map(link -> new Found(target, link, all))
+                    .toList();
+        }
+
         /** A term can be raised in one target alone, so across targets time decides between terms. */
         private boolean isNewerThan(Found other) {
             return copy.name().term() == other.copy.name().term()

@@ -144,7 +144,11 @@ public final class Restore {
                     + " and holds no backup of it; a backup is made by the first release, or by spillway backup");
         }
         Files.createDirectories(scratch);
-        Optional<StoredBackups.Entry> namespace = takeNamespace(sources, cluster, rebuild);
+        Optional<Found> settings = takeNamespace(sources, cluster, rebuild);
+        Optional<StoredBackups.Entry> namespace = settings.map(Found::copy);
+        Optional<String> plainSettings = settings.map(Found::target)
+                .filter(from -> named.plain() == PlainBackups.REFUSED && from.source().plain() == PlainBackups.TRUSTED)
+                .map(Opened::name);
         takeContainers(sources, cluster, rebuild);
         List<ClusterId> formerOwners = mode == Mode.FORMER_OWNER ? List.of() : sources.formerOwners(cluster);
         for (ClusterId former : formerOwners) {
@@ -167,21 +171,23 @@ public final class Restore {
         return new RestoreReport(cluster, fenced.getOrDefault(name, owner),
                 namespace.map(StoredBackups.Entry::toString), newest, List.copyOf(unusable),
                 notBrought, others(target, rebuilt), rebuilt,
-                new RestoreReport.Reach(fenced, sources.unread(), taken, formerOwners));
+                new RestoreReport.Reach(fenced, sources.unread(), taken, formerOwners, plainSettings));
     }
 
     /** A copy of the namespace lists targets, which may have a newer copy that lists further ones. */
-    private Optional<StoredBackups.Entry> takeNamespace(BackupSources sources, ClusterId cluster,
+    private Optional<Found> takeNamespace(BackupSources sources, ClusterId cluster,
             DirectoryRebuild rebuild)
             throws RestoreException, CloudException, IOException {
         List<StoredBackups.Entry> taken = new ArrayList<>();
+        Optional<Found> last = Optional.empty();
         while (true) {
             Optional<Found> newer = sources.first(
                     sources.ofNamespace(cluster).stream().takeWhile(found -> !taken.contains(found.copy())).toList(),
                     (file, _, _) -> rebuild.takeNamespace(file), unusable::add);
             if (newer.isEmpty()) {
-                return taken.reversed().stream().findFirst();
+                return last;
             }
+            last = newer;
             taken.add(newer.get().copy());
             sources.follow(known, cluster);
         }
@@ -203,16 +209,22 @@ public final class Restore {
         }
     }
 
-    /** A plain target's backup may leave out inline objects that an older one in an encrypted target has. */
+    /** A backup may leave out inline objects that an older one has. What stays missing is reported object by object. */
     private static void fillInline(BackupSources sources, ClusterId cluster, ContainerRef container, Found taken,
-            DirectoryRebuild rebuild) throws RestoreException, CloudException, IOException {
-        for (Opened other : sources.all()) {
-            if (!other.name().equals(taken.target().name()) && rebuild.lacksInline(container)) {
-                // What stays missing is reported object by object.
-                var _ = sources.first(
-                        sources.of(cluster, container).stream()
-                                .filter(found -> found.target().name().equals(other.name())).toList(),
-                        (file, _, _) -> rebuild.fillInline(container, file), _ -> {});
+            DirectoryRebuild rebuild) throws CloudException, IOException {
+        List<Found> read = new ArrayList<>(taken.chain());
+        for (Found other : sources.of(cluster, container)) {
+            if (read.contains(other)) {
+                continue;
+            }
+            if (!rebuild.lacksInline(container)) {
+                return;
+            }
+            try {
+                sources.first(List.of(other), (file, _, _) -> rebuild.fillInline(container, file), _ -> {})
+                        .ifPresent(found -> read.addAll(found.chain()));
+            } catch (RestoreException _) {
+                // An untrusted plain backup supplies nothing, and the restore does not depend on it.
             }
         }
     }

@@ -43,9 +43,10 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
      * @param unread with the reason; they are not fenced either
      * @param lost those that another cluster has taken over, unknown to the lost node
      * @param formerOwners other clusters that have left backups
+     * @param plainSettings the unencrypted target that the namespace came from, although the named one is encrypted
      */
     public record Reach(Map<String, Owner> fenced, Map<String, String> unread, Map<String, ClusterId> lost,
-            List<ClusterId> formerOwners) {}
+            List<ClusterId> formerOwners, Optional<String> plainSettings) {}
 
     /** When the copy of the namespace was made. */
     public Optional<Instant> settingsAsOf() {

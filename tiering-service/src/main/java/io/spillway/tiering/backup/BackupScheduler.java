@@ -70,7 +70,8 @@ public final class BackupScheduler implements AutoCloseable {
             Supplier<Object> settingsStamp, Clock clock) {
         this.check = check;
         this.settingsStamp = settingsStamp;
-        this.atStart = stamps();
+        // The last change before the start may have reached no target, so this equals no stamp of the settings.
+        this.atStart = new Stamps(new Object(), check.keyStamp());
         this.engine = engine;
         this.targets = targets;
         this.schedule = schedule;

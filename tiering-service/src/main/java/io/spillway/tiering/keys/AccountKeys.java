@@ -320,13 +320,13 @@ public final class AccountKeys {
         makeFolder();
         PrivateFile.write(folder.resolve(RECOVERY),
                 """
-                                # The public half of the recovery key: it wraps keys and opens none.
-                                public=%s
-                                signing=%s
-                                made=%s
+                        # The public half of the recovery key: it wraps keys and opens none.
+                        public=%s
+                        signing=%s
+                        made=%s
                         retired=%s
                         adopted=%s
-                                %s""".formatted(pair.publicHalf(),
+                        %s""".formatted(pair.publicHalf(),
                         sealed(pair.signing(), RECOVERY + " " + pair.publicHalf()),
                         pair.made(), String.join(" ", replaced), adopted,
                         pair.confirmed().map(at -> "confirmed=" + at + "\n").orElse("")));

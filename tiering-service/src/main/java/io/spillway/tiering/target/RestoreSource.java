@@ -174,6 +174,11 @@ public final class RestoreSource implements AutoCloseable {
                 .forEach(same -> settings.put(TargetProviders.FINGERPRINT, same.fingerprint()));
     }
 
+    /** Whether its record pins the fingerprint, which releases below format level 25 cannot use. */
+    public boolean hasNewEndpoint() {
+        return settings.containsKey(TargetProviders.FINGERPRINT);
+    }
+
     /** Returns the target without keys. */
     public Target target() {
         String pinned = settings.get(TargetProviders.FINGERPRINT);

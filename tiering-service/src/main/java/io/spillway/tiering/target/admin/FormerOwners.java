@@ -2,36 +2,64 @@ package io.spillway.tiering.target.admin;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 import io.spillway.cloud.api.CloudException;
-import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.engine.DirectoryStream;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.restore.Copies;
 import io.spillway.tier.target.Target;
 import io.spillway.tiering.keys.TargetKeys;
 
 /** What earlier owners have left in a target that this cluster cannot replace. */
-record FormerOwners(Target target, ClusterId cluster, Candidates buckets) {
-    /** A sentence for each former owner with backups of buckets that are not here. */
+record FormerOwners(Target target, ClusterId cluster, Candidates buckets, DirectoryStream stream) {
+    /** A sentence for each former owner with backups of buckets that are not here, or only in part or by name. */
     List<String> unknownBuckets() throws CloudException, ObjectStoreException {
         List<String> found = new ArrayList<>();
         for (ClusterId owner : ClusterFolders.besides(cluster, target.store())) {
             long unknown = 0;
-            for (ContainerRef bucket : Copies.in(target.store(), owner).containers().keySet()) {
-                unknown += buckets.container(bucket).isEmpty() ? 1 : 0;
+            Set<String> differing = new TreeSet<>();
+            for (var backups : Copies.in(target.store(), owner).containers().entrySet()) {
+                Optional<Candidates.ContainerEntry> here = buckets.container(backups.getKey());
+                if (here.isEmpty()) {
+                    unknown++;
+                } else if (received(stream.standing(backups.getKey()), owner) < backups.getValue().getFirst().name()
+                        .sequence()) {
+                    unknown++;
+                    differing.add(here.get().name().value());
+                }
             }
             if (unknown > 0) {
                 found.add("target " + target.name() + " holds its former owner's backups of "
                         + Plural.count(unknown, "bucket")
-                        + " that this site does not have, perhaps the only copy. To read them: spillway restore --from "
+                        + " that this site does not have"
+                        + (differing.isEmpty()
+                                ? ""
+                                : " or has with other content (" + String.join(", ", differing) + ")")
+                        + ", perhaps the only copy. To read them: spillway restore --from "
                         + target.name() + " --former-owner " + owner);
             }
         }
         return found;
+    }
+
+    /** The position up to which a bucket has all of an owner's changes; 0 if it only shares the name. */
+    private static long received(Section.Standing bucket, ClusterId owner) {
+        long end = bucket.seeded().isPresent() ? 0 : bucket.position();
+        for (Section.Epoch epoch : bucket.epochs().reversed()) {
+            if (epoch.site().equals(owner)) {
+                return end;
+            }
+            end = Math.min(end, epoch.first() - 1);
+        }
+        return 0;
     }
 
     /** What an operator should know after a takeover, which has succeeded whatever happens here. */

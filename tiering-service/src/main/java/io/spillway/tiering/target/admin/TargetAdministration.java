@@ -220,6 +220,9 @@ public final class TargetAdministration {
                 fingerprint = places.identify(request.name(), place, store, Optional.empty());
             }
             if (!fingerprint.equals(address)) {
+                if (known.isEmpty()) {
+                    levels.require(FormatLevel.V25, "a new endpoint for a target");
+                }
                 settings.put(TargetProviders.FINGERPRINT, fingerprint);
             }
             if (layout == Layout.NATIVE && store.capabilities().versions() == Versions.NONE) {
@@ -452,7 +455,8 @@ public final class TargetAdministration {
             records.put(ours);
             target(name).ownership().prove();
             return described(ours,
-                    new FormerOwners(target(name), cluster, use.candidates()).warnings(open.keys(name).orElseThrow()));
+                    new FormerOwners(target(name), cluster, use.candidates(), use.stream())
+                            .warnings(open.keys(name).orElseThrow()));
         } catch (CloudException | IOException | IllegalStateException e) {
             throw new TierException("target " + name + " was not taken over: " + e.getMessage(), e);
         }
@@ -492,7 +496,7 @@ public final class TargetAdministration {
             twin.get().bringAll();
             return;
         }
-        List<String> needed = new FormerOwners(target, cluster, use.candidates()).unknownBuckets();
+        List<String> needed = new FormerOwners(target, cluster, use.candidates(), use.stream()).unknownBuckets();
         if (!needed.isEmpty()) {
             throw new TierException(needed.getFirst());
         }

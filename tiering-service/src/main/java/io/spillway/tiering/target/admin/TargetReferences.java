@@ -25,12 +25,13 @@ import io.spillway.cluster.api.transition.RemoteObjects.Amount;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.cluster.directory.engine.DirectoryStream;
 import io.spillway.tier.target.Targets;
 import io.spillway.tiering.policy.PolicyRegistry;
 
 /** Finds the policies, objects and open work that still refer to a target. */
 public record TargetReferences(PolicyRegistry policies, Candidates candidates, RemoteObjects remote,
-        Transitions transitions, Garbage garbage) {
+        Transitions transitions, Garbage garbage, DirectoryStream stream) {
     private static final int PAGE = 1000;
     /** One that is found is enough; a few may have been lost. */
     private static final int SAMPLE = 8;

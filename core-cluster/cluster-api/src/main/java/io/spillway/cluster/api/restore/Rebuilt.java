@@ -101,6 +101,9 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
         /** A former owner's container is left out, because an unrelated one has its name. */
         record NameTaken(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
 
+        /** The container is a kept or incomplete copy, and a former owner's backup has changes that it never received. */
+        record StaleCopy(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
+
         /** The container was removed before the namespace's copy was made: it stays removed. */
         record Removed(ContainerRef container, AccountName account, ContainerName name) implements Finding {}
     }

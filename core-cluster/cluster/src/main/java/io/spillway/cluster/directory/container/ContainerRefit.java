@@ -20,6 +20,7 @@ import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
@@ -41,10 +42,17 @@ public final class ContainerRefit {
      * @param open whether it still took writes
      * @param earliest when its oldest version was written, or {@code latest} without any
      * @param latest time of an operation
-     * @param origin the site that created it, which its replicas name too
+     * @param replicating whether it was sent to another site
+     * @param kept whether its replication had been ended
      */
     public record Facts(ContainerRef ref, AccountName account, ContainerName name, boolean open, Instant earliest,
-            Instant latest, FormatLevel level, Optional<ClusterId> origin, boolean hasLifecycle) {}
+            Instant latest, FormatLevel level, Section.Standing stream, boolean replicating, boolean kept,
+            boolean hasLifecycle) {
+        /** The site that created it, which its replicas name too. */
+        public Optional<ClusterId> origin() {
+            return stream.epochs().stream().findFirst().map(Section.Epoch::site);
+        }
+    }
 
     /** Reads a copy through and makes sure that it is whole, and that container's. */
     public static Facts check(Path copy, ContainerRef expected) throws UnusableCopyException {
@@ -52,7 +60,6 @@ public final class ContainerRefit {
             file.requireIntegrity();
             // These check their own rows.
             file.requireRows(Set.of("container", "stream"));
-            StreamRow _ = StreamRow.load(file);
             Header header = Header.load(file);
             if (!header.ref.equals(expected)) {
                 throw new UnusableCopyException("it is the file of container " + header.ref);
@@ -63,7 +70,9 @@ public final class ContainerRefit {
                     .orElse(header.time);
             return new Facts(header.ref, header.account, header.name, header.isInUse(),
                     Instant.ofEpochMilli(earliest), Instant.ofEpochMilli(header.time), header.level,
-                    ChangeTable.allEpochs(file).stream().findFirst().map(epoch -> epoch.site()),
+                    StreamRow.standing(file, header),
+                    ChangeTable.followers(file).stream().anyMatch(follower -> follower.name().equals(Section.SITE)),
+                    ChangeTable.keepsCopy(file, Section.SITE),
                     LifecycleTable.isSet(file));
         } catch (DamagedFileException e) {
             throw new UnusableCopyException(String.valueOf(e.getMessage()), e);

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.restore.Rebuilt.Finding;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.container.ContainerRefit.Facts;
 import io.spillway.cluster.directory.namespace.NamespaceRefit;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -59,7 +60,7 @@ final class Inheritance {
                 || Stream
                         .concat(Stream.of(own),
                                 namespaces.values().stream().filter(later -> !theirs.equals(Optional.of(later))))
-                        .anyMatch(later -> hasDeleted(later, file))) {
+                        .anyMatch(later -> hasDeleted(later, file, incarnation.get()))) {
             return false;
         }
         if (named.isEmpty()) {
@@ -68,12 +69,17 @@ final class Inheritance {
         Optional<ContainerEntry> row = holder(own, file);
         Facts successor = row.isPresent() ? files.get(row.get().ref()) : named.get(file.name());
         if (successor != null && successor.account().equals(file.account())
-                && successor.origin().equals(file.origin())) {
+                && successor.origin().equals(file.origin())
+                && NamespaceRefit.incarnationOf(successor.ref(), file.account(), file.name()).orElse(0L) >= incarnation
+                        .get()) {
+            if (successor.ref().equals(file.ref()) && isStale(successor, file)) {
+                findings.add(new Finding.StaleCopy(file.account(), file.name(), owner));
+            }
             return false;
         }
         if (successor != null || row.filter(entry -> !entry.ref().equals(file.ref())).isPresent()) {
-            // A name that was given twice was deleted in between.
-            if (given(own, file) <= 1) {
+            // A name that was given again was deleted in between.
+            if (given(own, file) <= incarnation.get()) {
                 findings.add(new Finding.NameTaken(file.account(), file.name(), owner));
             }
             return false;
@@ -88,9 +94,17 @@ final class Inheritance {
         return true;
     }
 
-    private boolean hasDeleted(Path namespace, Facts file) {
+    /** Whether a copy lacks more of its original than the replication lag, which the operator accepted at the promotion. */
+    private static boolean isStale(Facts copy, Facts original) {
+        Section.Standing here = copy.stream();
+        long shared = Math.min(here.position(), Section.common(here.epochs(), original.stream().epochs()));
+        return here.seeded().isPresent()
+                || (original.stream().position() > shared && (copy.kept() || !here.whole() || !original.replicating()));
+    }
+
+    private boolean hasDeleted(Path namespace, Facts file, long incarnation) {
         return holder(namespace, file).filter(row -> row.account().equals(file.account())).isEmpty()
-                && given(namespace, file) > 0;
+                && given(namespace, file) >= incarnation;
     }
 
     private Optional<ContainerEntry> holder(Path namespace, Facts file) {
