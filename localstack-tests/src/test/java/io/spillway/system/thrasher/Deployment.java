@@ -38,6 +38,8 @@ final class Deployment {
     final Path recoveryKey;
     /** The recovery keys that were current when a site lost its targets. The manual says to keep them. */
     final Set<String> formerRecoveryKeys = new LinkedHashSet<>();
+    /** How to deploy each function again. */
+    final List<Action.Body> functions = new ArrayList<>();
     Site primary;
     Optional<Pairing> pairing = Optional.empty();
     /** The path to the S3 target. */

@@ -51,6 +51,12 @@ final class Model {
                 found.addAll(violations(site, bucket, losable));
             }
         }
+        found.addAll(openAccesses(primary));
+        return found;
+    }
+
+    List<String> openAccesses(Site primary) throws Exception {
+        List<String> found = new ArrayList<>();
         for (var denial : denials.entrySet()) {
             try {
                 if (denial.getValue().isOpen(primary)) {

@@ -136,6 +136,12 @@ final class Restores {
         for (ModelBucket bucket : withoutBackup) {
             restored.run(bucket.tenant.namespace, "salvage --discard --force --yes", bucket.name);
         }
+        if (survivors == Survivors.NOTHING) {
+            Thrasher.require(on.model.openAccesses(restored));
+            for (Action.Body deployment : on.functions) {
+                deployment.run(on);
+            }
+        }
         List<String> violations = on.model.violations(restored, fact -> !fact.tiered && !onVolumes.contains(fact));
         if (survivors != Survivors.VOLUMES_TOO && lost.nodes.size() == 1 && on.random.nextBoolean()) {
             violations.addAll(unfenced(on, lost));

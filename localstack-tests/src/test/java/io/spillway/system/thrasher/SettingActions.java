@@ -140,11 +140,23 @@ final class SettingActions {
         ModelBucket bucket = ClientActions.createBucket(on, tenant);
         String name = on.newName("mask");
         String key = ModelBucket.COLD + "masked";
-        on.primary.run(tenant.namespace, "function deploy", CommandLine.example("redact"), "--name", name, "--account",
-                tenant.account, "--on", "get:" + bucket.name + "/" + key);
-        add(on, "function " + name, tenant, Fact.PRESENT, site -> listed(
-                site.json(tenant.namespace, "function list --account", tenant.account), name)).secretKind = Optional
-                        .of("function");
+        Action.Body deploy = _ -> on.primary.run(tenant.namespace, "function deploy", CommandLine.example("redact"),
+                "--name", name, "--account", tenant.account, "--on", "get:" + bucket.name + "/" + key);
+        deploy.run(on);
+        Fact function = add(on, "function " + name, tenant, Fact.PRESENT,
+                site -> listed(site.json(tenant.namespace, "function list --account", tenant.account), name));
+        function.secretKind = Optional.of("function");
+        on.functions.add(_ -> {
+            if (function.probe.read(on.primary).equals(Fact.ABSENT)) {
+                return;
+            }
+            if (bucket.existence.probe.read(on.primary).equals(Fact.ABSENT)) {
+                on.primary.run(tenant.namespace, "function remove", name, "--account", tenant.account);
+                function.acknowledge(Fact.ABSENT);
+            } else {
+                deploy.run(on);
+            }
+        });
         tenant.client.change(on.primary, "PUT", bucket.path(key), "write to ada@example.org");
         on.model.deny("reading " + bucket + "/" + key + " unmasked",
                 site -> tenant.client.send(site.s3(), "GET", bucket.path(key)).text().contains("ada@"));

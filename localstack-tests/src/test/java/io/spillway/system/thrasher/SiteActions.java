@@ -2,6 +2,7 @@ package io.spillway.system.thrasher;
 
 import java.nio.file.Files;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -123,18 +124,49 @@ final class SiteActions {
         on.note(on.secondary() + " returns");
         on.secondary().start();
         on.synchronise();
-        acknowledged.keySet().forEach(fact -> fact.mayRollBackTo(point));
-        for (ModelBucket bucket : on.model.buckets) {
-            if (bucket.home.isEmpty()) {
+        List<ModelBucket> replicated = on.model.buckets.stream().filter(bucket -> bucket.home.isEmpty()).toList();
+        List<ModelBucket> partial = new ArrayList<>();
+        for (ModelBucket bucket : replicated) {
+            if (bucket.existence.changedSince(point) && isPartial(on, bucket)) {
+                partial.add(bucket);
+            } else {
                 takeLeftBehind(on, bucket);
-                // A version is taken under a new ID, and a delete only by its key.
-                bucket.facts().filter(fact -> !fact.name.contains("?") && !acknowledged.get(fact).equals(Fact.ABSENT))
-                        .forEach(fact -> fact.acknowledge(acknowledged.get(fact)));
             }
         }
+        if (!partial.isEmpty()) {
+            finishInitialSyncs(on, partial);
+        }
+        acknowledged.keySet().forEach(fact -> fact.mayRollBackTo(point));
+        // A version is taken under a new ID, and a delete only by its key.
+        replicated.stream().flatMap(ModelBucket::facts)
+                .filter(fact -> !fact.name.contains("?") && !acknowledged.get(fact).equals(Fact.ABSENT))
+                .forEach(fact -> fact.acknowledge(acknowledged.get(fact)));
         // The sites merge their settings.
         on.model.settings.forEach(setting -> setting.acknowledge(acknowledged.get(setting)));
         on.secure();
+    }
+
+    /** A bucket whose initial sync was incomplete is read-only until the former primary is promoted again. */
+    private static void finishInitialSyncs(Deployment on, List<ModelBucket> partial) throws Exception {
+        on.note("the initial sync was incomplete: " + partial);
+        promote(on, "site promote --yes");
+        for (ModelBucket bucket : partial) {
+            // After a failback, nothing is taken unless it is named.
+            String namespace = bucket.tenant.namespace;
+            on.primary.attempt(namespace, "site left-behind take --settings", bucket.name);
+            for (String key : on.primary.json(namespace, "site left-behind list", bucket.name)
+                    .findValuesAsText("key")) {
+                on.primary.attempt(namespace, "site left-behind take", bucket.name, key);
+            }
+            takeLeftBehind(on, bucket);
+            Unavailable.await("the initial sync of " + bucket, () -> !isPartial(on, bucket), whole -> whole);
+        }
+        promote(on, "site promote --yes");
+    }
+
+    private static boolean isPartial(Deployment on, ModelBucket bucket) throws Exception {
+        return on.primary.json(bucket.tenant.namespace, "site status").path("buckets").valueStream().anyMatch(
+                entry -> entry.get("name").asText().equals(bucket.toString()) && !entry.get("whole").asBoolean());
     }
 
     private static void takeLeftBehind(Deployment on, ModelBucket bucket) throws Exception {
