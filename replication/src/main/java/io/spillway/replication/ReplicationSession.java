@@ -477,12 +477,12 @@ final class ReplicationSession implements AutoCloseable {
     /** The site that follows proves that it could take the writes; it is asked to, if that is the other one. */
     DrillReport drill() throws IOException {
         if (roles.site().role() == Role.FOLLOWS) {
-            return drill.run(roles.complete()).with(settings.differences(), false);
+            return settings.complete(drill.run(roles.complete()));
         }
         if (roles.site().role() == Role.WRITES) {
             changeSettings(SettingsSync::compare);
         }
-        return silence.during(roles.site(), this::askForDrill).with(settings.differences(), !settings.isActive());
+        return settings.complete(silence.during(roles.site(), this::askForDrill));
     }
 
     private DrillReport askForDrill() throws IOException {

@@ -332,7 +332,7 @@ final class SiteCommand {
     int remove(@Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Replication will end, and this site will accept writes independently."
-                    + " A secondary pauses the policies that it has received."
+                    + " Policies from the other site are paused if they govern read-only copies here, or if this is the secondary."
                     + reliedOn(client.call(SiteCalls.status())));
             client.execute(SiteCalls.remove());
         }

@@ -61,7 +61,7 @@ final class SiteSettingsCommand {
     }
 
     @Command(description = {"Starts or ends the replication of target credentials. Run it at the primary.",
-            "When it ends, the secondary deletes those that it has received."}, footer = {
+            "When it ends, the secondary deletes those that it has received, except for targets that it has owned."}, footer = {
                     "%nExample:", "  spillway site settings credentials share"})
     int credentials(@Parameters(paramLabel = "CHOICE", description = "share or withhold") String choice,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {

@@ -122,11 +122,25 @@ public final class UsageLedger implements StateTable {
         YearMonth month = YearMonth.parse(NamespaceName.local(id));
         Map<Item, Sample> theirs = parse(value.stream());
         theirs.keySet().removeIf(item -> !namespace.contains(item.account));
-        Set<String> accounts = theirs.keySet().stream().map(Item::account).collect(Collectors.toSet());
         Map<Item, Sample> lines = load(month);
+        if (!rows.all(PREFIX + month.plusMonths(1) + "/").isEmpty()) {
+            // Below format level 25 each site had its own ledger, and this one may have been the primary in a month that is over.
+            for (String measure : List.of(Traffic.WRITES, ACCRUED)) {
+                Map<String, Double> here = totals(lines, measure);
+                Map<String, Double> there = totals(theirs, measure);
+                theirs.keySet()
+                        .removeIf(item -> here.getOrDefault(item.account, 0.0) > there.getOrDefault(item.account, 0.0));
+            }
+        }
+        Set<String> accounts = theirs.keySet().stream().map(Item::account).collect(Collectors.toSet());
         lines.keySet().removeIf(item -> accounts.contains(item.account) && !theirs.containsKey(item));
         lines.putAll(theirs);
         store(month, lines, _ -> {});
+    }
+
+    private static Map<String, Double> totals(Map<Item, Sample> lines, String measure) {
+        return lines.entrySet().stream().collect(
+                Collectors.toMap(line -> line.getKey().account, line -> line.getValue().get(measure), Double::sum));
     }
 
     /** New items come last, so that a line never moves to another row. */

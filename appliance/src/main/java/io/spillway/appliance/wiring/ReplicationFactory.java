@@ -138,6 +138,11 @@ final class ReplicationFactory {
             }
 
             @Override
+            public boolean isGoverned(AccountName account, ContainerName bucket) {
+                return policies.governing(account.value(), bucket.value()).isPresent();
+            }
+
+            @Override
             public boolean isStrict(String site, AccountName account, ContainerName bucket) {
                 return policies.isStrict(account.value(), bucket.value(), site);
             }

@@ -72,4 +72,18 @@ class UsageLedgerTest {
         assertThat(secondary.read(APRIL, BEGIN.plus(Duration.ofDays(40)), Optional.empty()))
                 .map(line -> line.account() + " " + line.byteMonths()).containsExactly("lab 200.0", "own~lab 7.0");
     }
+
+    @Test
+    void aFormerPrimaryKeepsTheMonthsThatItsPeerNeverHad() throws Exception {
+        var former = new UsageLedger(rows);
+        Instant may = BEGIN.plus(Duration.ofDays(40));
+        former.save(BEGIN, stored(100));
+        former.save(BEGIN.plus(Duration.ofDays(15)), stored(100));
+        former.save(may, stored(100));
+
+        former.write(NamespaceName.DEFAULT, "2027-04",
+                Optional.of("lab\tlocal\t\t\t" + BEGIN.getEpochSecond() + " @bytes=100"));
+
+        assertThat(former.read(APRIL, may, Optional.empty()).getFirst().cost()).hasValue(10);
+    }
 }

@@ -83,14 +83,15 @@ class SiteSettingsIT extends SiteScenario {
         a.cli.done("site drill");
 
         // Programs for earlier releases configure the secondary under names that it now has already.
-        a.apply("legal", "files", "hold: {}", "replicate: b");
+        put(a.s3(), "forgotten", "a", "text");
+        a.apply("legal", "files, forgotten", "hold: {}", "replicate: b");
         a.cli.done("target add near --type directory --path", folder.resolve("near-a"));
         String theirs = a.newAdminKey("anna");
         a.sync();
         b.cli.done("target add near --type directory --path", folder.resolve("near-b"));
         b.apply("own", "files", "tier: near");
         String own = b.newAdminKey("anna");
-        assertThat(a.failedDrill()).contains("policies/legal", "holds");
+        assertThat(a.failedDrill()).contains("policies/legal", "holds", "bucket forgotten has no policy");
         assertThat(a.cli.done("site settings list")).contains("targets/near", "admin-keys/anna");
         assertThat(b.cli.refused("site promote")).contains("policies/legal");
 
@@ -104,8 +105,12 @@ class SiteSettingsIT extends SiteScenario {
         b.cli.done("site settings resolve admin-keys/anna --keep secondary");
         assertThat(b.admits(theirs)).isTrue();
 
+        put(b.s3(), "logs", "kept", "text");
+        b.sync();
+        b.cli.done("site replicate --end logs");
         b.apply("cleanup", "logs", "expire: {}");
         b.sync();
+        a.cli.done("site promote --yes");
         a.cli.done("site remove --yes");
         assertThat(a.cli.refused("policy run cleanup")).contains("paused");
     }

@@ -82,7 +82,10 @@ public final class FailoverDrill {
         List<String> problems = settings.drill();
         return new DrillReport(begun, complete, Duration.between(begun, members.clock().instant()),
                 (int) members.keys().list().stream().filter(key -> members.namespace().contains(key.account())).count(),
-                buckets, Optional.of(problems));
+                buckets, Optional.of(problems),
+                Optional.of(containers.stream()
+                        .filter(bucket -> !members.choice().isGoverned(bucket.account(), bucket.name()))
+                        .map(bucket -> bucket.name().value()).toList()));
     }
 
     private BucketDrill look(ContainerEntry container, boolean isTried) {

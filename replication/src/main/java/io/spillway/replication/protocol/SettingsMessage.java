@@ -34,11 +34,12 @@ public sealed interface SettingsMessage {
      * @param base each entry's state when the sites last agreed
      * @param baseEpoch in which the site last received settings; 0 for never
      * @param led whether it has been the primary since
+     * @param retained credentials that it received, and keeps although the consent has ended
      */
     record Outline(long ticket, Set<String> kinds, Map<String, String> digests, Map<String, String> base,
             long baseEpoch,
             boolean led,
-            Set<String> pinned, Set<String> features) implements SettingsMessage {}
+            Set<String> pinned, Set<String> features, List<String> retained) implements SettingsMessage {}
 
     /** Asks for the {@link Values} of entries of one kind; the answer may cover only the first of them. */
     record Fetch(List<String> names) implements SettingsMessage {}

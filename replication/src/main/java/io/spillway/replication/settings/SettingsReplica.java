@@ -194,7 +194,10 @@ public final class SettingsReplica {
         }
         return new Outline(ticket, kinds, digests, base, epoch, record.has(LED),
                 digests.keySet().stream().filter(name -> table(name).isPinned(idOf(name))).collect(Collectors.toSet()),
-                site.settings().features());
+                site.settings().features(),
+                received().stream()
+                        .filter(name -> table(name).kind().site() == StateKind.Site.WITH_CONSENT && !hasConsent())
+                        .toList());
     }
 
     private Map<String, String> digests(String kind) {

@@ -16,6 +16,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.Section;
@@ -30,6 +31,7 @@ import io.spillway.replication.protocol.SettingsMessage.Value;
 import io.spillway.replication.protocol.SettingsMessage.Values;
 import io.spillway.replication.protocol.SettingsMessage.Written;
 import io.spillway.replication.site.SiteContext;
+import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.SettingDifference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,6 +112,16 @@ public final class SettingsSync {
                         + (blocking.size() == 1
                                 ? ""
                                 : "; and " + (blocking.size() - 1) + " more, see: spillway site settings list"));
+    }
+
+    /** Adds to a drill what only a comparison of the sites shows. */
+    public DrillReport complete(DrillReport drill) {
+        return drill.with(differences().stream().filter(SettingDifference::blocking).map(SettingDifference::toString))
+                .with(drill.ungoverned().orElse(List.of()).stream()
+                        .flatMap(name -> site.node().directory().findContainer(new ContainerName(name)).stream())
+                        .filter(bucket -> site.choice().isGoverned(bucket.account(), bucket.name()))
+                        .map(bucket -> "bucket " + bucket.name()
+                                + " has no policy at the secondary; see: spillway site settings list"));
     }
 
     /** Sends what has changed, or the next part of a large function. */
@@ -317,6 +329,9 @@ public final class SettingsSync {
                     .forEach(kind -> differences.add(new SettingDifference(kind + "*",
                             "one site cannot read them; see spillway status at both, and check that they run the same release",
                             true)));
+            there.retained().forEach(name -> differences.add(new SettingDifference(name,
+                    "the secondary keeps what it has received, because it has used this target; to lock it out, replace the credentials at the provider",
+                    false)));
             here.features().stream().filter(feature -> !there.features().contains(feature)).sorted()
                     .forEach(feature -> differences
                             .add(new SettingDifference(CONFIGURATION + feature,

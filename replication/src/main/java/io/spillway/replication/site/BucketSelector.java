@@ -11,4 +11,9 @@ public interface BucketSelector {
     default boolean isStrict(String site, AccountName account, ContainerName bucket) {
         return false;
     }
+
+    /** Whether any policy governs a bucket. */
+    default boolean isGoverned(AccountName account, ContainerName bucket) {
+        return false;
+    }
 }

@@ -13,19 +13,16 @@ import java.util.stream.Stream;
  * @param took how long the drill took
  * @param keys access keys that clients could use
  * @param problems with settings and targets; a site below format level 25 sends none
+ * @param ungoverned replicated buckets without a policy there
  */
 public record DrillReport(Instant at, Instant complete, Duration took, long keys, List<BucketDrill> buckets,
-        Optional<List<String>> problems) {
+        Optional<List<String>> problems, Optional<List<String>> ungoverned) {
     public boolean holds() {
         return problems.orElse(List.of()).isEmpty() && buckets.stream().allMatch(bucket -> bucket.problems().isEmpty());
     }
 
-    /** @param all whether each difference is a problem, and not only the blocking ones */
-    public DrillReport with(List<SettingDifference> differences, boolean all) {
+    public DrillReport with(Stream<String> more) {
         return new DrillReport(at, complete, took, keys, buckets,
-                Optional.of(Stream.concat(problems.orElse(List.of()).stream(),
-                        differences.stream().filter(difference -> all || difference.blocking())
-                                .map(SettingDifference::toString))
-                        .toList()));
+                Optional.of(Stream.concat(problems.orElse(List.of()).stream(), more).toList()), ungoverned);
     }
 }

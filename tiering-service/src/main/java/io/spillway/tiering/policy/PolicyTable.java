@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.Timing;
 import io.spillway.cluster.api.state.StateKind;
@@ -71,12 +73,31 @@ public record PolicyTable(PolicyRegistry policies, PolicyRecords records, Direct
                 .toList();
     }
 
-    /** An unpaired secondary may hold the only copy of what the policy would expire. */
+    /** An unpaired secondary, or a copy that is no longer replicated, may be the only copy of what the policy would expire. */
     @Override
     public void unpair(String id) {
-        if (new SyncRecord(directory, NamespaceName.of(id)).isSecondary()) {
+        if (new SyncRecord(directory, NamespaceName.of(id)).isSecondary() || governsKeptCopy(id)) {
             records.timing(id)
                     .ifPresent(timing -> records.time(id, new Timing(Optional.of(clock.instant()), timing.counted())));
+        }
+    }
+
+    private boolean governsKeptCopy(String id) {
+        return policies
+                .newest(id).filter(
+                        version -> directory.accounts().stream()
+                                .flatMap(account -> directory.containersOf(account).stream())
+                                .filter(bucket -> version.policy().applies().covers(bucket.account().value(),
+                                        bucket.name().value()))
+                                .anyMatch(bucket -> isKeptCopy(bucket.ref())))
+                .isPresent();
+    }
+
+    private boolean isKeptCopy(ContainerRef bucket) {
+        try {
+            return !directory.stream().isWriting(bucket);
+        } catch (ObjectStoreException _) {
+            return true;
         }
     }
 
