@@ -1,10 +1,5 @@
 package io.spillway.system.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.spillway.system.appliance.Bucket;
-import io.spillway.system.appliance.Poll;
-import io.spillway.system.command.CommandProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +12,15 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+
+import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** A cluster of several groups loses the file of an encrypted, erasure-coded bucket everywhere, and one node its chunks. */
 @Tag("faults")

@@ -1,18 +1,19 @@
 package io.spillway.system.identity;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.time.Duration;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.python.PythonTool;
-import java.nio.file.Path;
-import java.sql.DriverManager;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** IAM and STS on one node, through unmodified clients. */
 class IamIT {

@@ -52,7 +52,8 @@ class EveryStateIT extends SiteScenario {
                 case LIFECYCLE_PAUSES ->
                     assertThat(site.cli.json("status").get("paused").toString()).contains("partner");
                 case WEBHOOKS -> assertThat(site.cli.done("webhook list")).contains("indexer");
-                case ALERT_CHANNELS -> assertThat(site.cli.json("alert list").toString()).contains("chat", "http://127.");
+                case ALERT_CHANNELS ->
+                    assertThat(site.cli.json("alert list").toString()).contains("chat", "http://127.");
                 case IDENTITIES, TARGET_CREDENTIALS -> {
                     // SettingsSyncTest and SiteSettingsIT have them.
                 }

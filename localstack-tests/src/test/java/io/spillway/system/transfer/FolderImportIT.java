@@ -1,19 +1,5 @@
 package io.spillway.system.transfer;
 
-import static io.spillway.system.transfer.Operator.OLD;
-import static io.spillway.system.transfer.Operator.bytes;
-import static io.spillway.system.transfer.Operator.id;
-import static io.spillway.system.transfer.Operator.objects;
-import static io.spillway.system.transfer.Operator.oldFile;
-import static io.spillway.system.transfer.Operator.sh;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
-import io.spillway.system.appliance.Poll;
-import io.spillway.system.command.CommandProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.CookieManager;
@@ -31,6 +17,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,6 +34,14 @@ import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.Tag;
+
+import static io.spillway.system.transfer.Operator.OLD;
+import static io.spillway.system.transfer.Operator.bytes;
+import static io.spillway.system.transfer.Operator.id;
+import static io.spillway.system.transfer.Operator.objects;
+import static io.spillway.system.transfer.Operator.oldFile;
+import static io.spillway.system.transfer.Operator.sh;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Folders in and out of one appliance, which runs in the C locale as it does under systemd. */
 class FolderImportIT {

@@ -106,14 +106,14 @@ class RemoteObjectsTest extends OnTieredNode {
     }
 
     @Test
-    void aTargetThatIsDownIsA503WithItsReasonAndATime() throws Exception {
+    void aTargetThatIsDownIsANeutral503WithATime() throws Exception {
         putRemote(BYTES);
         faulty(FaultRule.onEvery(CloudOperation.OPEN, Fault.unavailable(Duration.ofSeconds(17))));
         RawConnection.Answer answer = raw(new RawRequest("GET", "/bucket/k"));
         assertThat(answer.status()).isEqualTo(503);
         assertThat(answer.headers()).containsEntry("retry-after", "17");
         assertThat(answer.has("ServiceUnavailable")).isTrue();
-        assertThat(answer.body()).contains("target cold").contains("injected: status 503");
+        assertThat(answer.body()).contains("target cold cannot be read now").doesNotContain("injected");
         RawConnection.Answer range = raw(new RawRequest("GET", "/bucket/k").header("range", "bytes=5-6"));
         assertThat(range.status()).isEqualTo(503);
         assertThat(raw(new RawRequest("GET", "/bucket")).body()).contains("<StorageClass>COLD</StorageClass>");
@@ -198,13 +198,13 @@ class RemoteObjectsTest extends OnTieredNode {
     }
 
     @Test
-    void aTargetThatDeniesIsA503WithItsReason() throws Exception {
+    void aTargetThatDeniesIsANeutral503() throws Exception {
         putRemote(BYTES);
         faulty(FaultRule.onEvery(CloudOperation.OPEN, Fault.denied()));
         RawConnection.Answer answer = raw(new RawRequest("GET", "/bucket/k"));
         assertThat(answer.status()).isEqualTo(503);
         assertThat(answer.headers()).containsKey("retry-after");
-        assertThat(answer.body()).contains("injected: status 403");
+        assertThat(answer.body()).contains("target cold cannot be read now").doesNotContain("injected");
     }
 
     @Test
@@ -217,7 +217,7 @@ class RemoteObjectsTest extends OnTieredNode {
         faulty(FaultRule.onEvery(CloudOperation.OPEN, new Fault.ShortBody(1000)));
         RawConnection.Answer early = raw(new RawRequest("GET", "/bucket/k"));
         assertThat(early.status()).isEqualTo(503);
-        assertThat(early.body()).contains("bytes early");
+        assertThat(early.body()).contains("missing or damaged").doesNotContain("bytes early");
     }
 
     @Test
@@ -273,7 +273,7 @@ class RemoteObjectsTest extends OnTieredNode {
         RawConnection.Answer refused = raw(new RawRequest("PUT", "/bucket/again").header("x-amz-copy-source",
                 "/bucket/k"));
         assertThat(refused.status()).isEqualTo(503);
-        assertThat(refused.body()).contains("injected: status 503");
+        assertThat(refused.body()).contains("target cold cannot be read now").doesNotContain("injected");
         assertThat(raw(new RawRequest("GET", "/bucket/again")).status()).isEqualTo(404);
     }
 
