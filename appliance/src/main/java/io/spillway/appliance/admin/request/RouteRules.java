@@ -34,6 +34,7 @@ record RouteRules(String method, String path) {
             "s3/deletions", Set.of("cursor"),
             "s3/endpoint/urls", Set.of("query", "host"),
             "s3/requests", Set.of("account", "key", "query", "body"),
+            "salvages/*", Set.of("into"),
             "webhooks", Set.of("token"));
 
     /** Up to format 24, {@code key create} sends all of these, with the empty text for an absent bucket or prefix. */
