@@ -358,8 +358,8 @@ class MendingTest {
         ContainerRef bucket = node.directory().findContainer(BUCKET).orElseThrow().ref();
         List<Copies> before = copies();
         List<ChunkReplica> fresh = before.stream().map(Copies::replicas).map(List::getFirst)
-                .map(old -> new ChunkReplica(new ChunkId("f" + old.chunk().value().substring(1)), old.node(),
-                        old.volume()))
+                .map(old -> new ChunkReplica(new ChunkId(new StringBuilder(old.chunk().value()).reverse().toString()),
+                        old.node(), old.volume()))
                 .toList();
         long note = ((Outcome.Drawn) node.directory()
                 .propose(new ExpectCopies(bucket, fresh, Instant.now().plusSeconds(3600))).applied()).number();

@@ -140,7 +140,9 @@ class RefusedForGoodTest {
                         Optional.empty(), Long.MAX_VALUE, false), PATIENCE))
                         .isInstanceOfSatisfying(Outcome.Refused.class,
                                 refused -> assertThat(refused.refusal()).isInstanceOf(Refusal.Damaged.class));
-                assertThat(directory.propose(repeated, new DrawTerm(), PATIENCE)).as("applied, its answer damaged")
+                // An unknown outcome is retried until the timeout.
+                assertThat(directory.propose(repeated, new DrawTerm(), Duration.ofSeconds(1)))
+                        .as("applied, its answer damaged")
                         .isInstanceOf(Outcome.Unknown.class);
                 assertThat(directory.containersOf(ACCOUNT)).extracting(ContainerEntry::ref).contains(beta)
                         .hasSize(1 + start);
