@@ -1,7 +1,6 @@
 package io.spillway.replication;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.spillway.cluster.ClusterNode;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.chunk.VolumeOwner;
@@ -57,7 +57,7 @@ final class SiteOfNodes implements AutoCloseable {
                     ? NodeCertificates.found(own.resolve("node.p12"), cluster, id, HOST)
                     : NodeCertificates.accept(own.resolve("node.p12"),
                             nodes.getFirst().self.certificates().forNode(id, HOST));
-            self = GroupMember.of(id, new NodeAddress(HOST, freePorts()), certificates);
+            self = GroupMember.of(id, new NodeAddress(HOST, FreePorts.reserve()), certificates);
             server = new NodeServer(self.address(), certificates, call -> service.get().serve(call));
             if (!first) {
                 Files.copy(folder.resolve("node-0").resolve("master.key"), own.resolve("master.key"));
@@ -94,16 +94,6 @@ final class SiteOfNodes implements AutoCloseable {
 
     private List<NodeAddress> addresses() {
         return nodes.stream().map(node -> node.self.address()).toList();
-    }
-
-    private static int freePorts() throws IOException {
-        while (true) {
-            try (ServerSocket one = new ServerSocket(0); ServerSocket _ = new ServerSocket(one.getLocalPort() + 1)) {
-                return one.getLocalPort();
-            } catch (IOException | IllegalArgumentException _) {
-                // Another pair, then.
-            }
-        }
     }
 
     private Optional<SiteOnDisk> leader() {

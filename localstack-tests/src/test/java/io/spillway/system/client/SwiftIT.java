@@ -1,8 +1,6 @@
 package io.spillway.system.client;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -10,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.command.CommandProcess;
@@ -61,10 +60,7 @@ class SwiftIT {
     @Test
     @Tag("sso")
     void keystoneTokensReachTheirProjectUntilTheyAreRevoked() throws Exception {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.reserve();
         try (ApplianceProcess node = start("swift.keystone.url=http://127.0.0.1:" + port + "/v3",
                 "swift.keystone.cache=1s")) {
             run("keystone", node, Map.of("KEYSTONE_PORT", Integer.toString(port)));

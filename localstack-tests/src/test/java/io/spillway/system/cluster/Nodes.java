@@ -3,7 +3,6 @@ package io.spillway.system.cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -22,6 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
@@ -53,9 +53,7 @@ public final class Nodes implements AutoCloseable {
 
     private Nodes(Path folder, IntFunction<String[]> starters, String... settings) throws IOException {
         this.folder = folder;
-        try (ServerSocket free = new ServerSocket(0)) {
-            s3Port = free.getLocalPort();
-        }
+        s3Port = FreePorts.reserve();
         this.starters = starters;
         this.settings = settings;
     }
@@ -107,13 +105,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     public static int freePorts() throws IOException {
-        while (true) {
-            try (ServerSocket one = new ServerSocket(0); ServerSocket _ = new ServerSocket(one.getLocalPort() + 1)) {
-                return one.getLocalPort();
-            } catch (IOException | IllegalArgumentException _) {
-                // Another pair, then.
-            }
-        }
+        return FreePorts.reserve();
     }
 
     public ApplianceProcess node(int index) {

@@ -1,8 +1,6 @@
 package io.spillway.system.identity;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +9,7 @@ import java.util.Map;
 
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Playwright;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.pages.Chromium;
 import io.spillway.system.server.ScriptedServer;
@@ -32,7 +31,7 @@ class SingleSignOnIT {
         ScriptedServer ldap = provider("ldap");
         try (ScriptedServer oidc = provider("oidc")) {
             String issuer = "http://localhost:" + oidc.endpoint().getPort();
-            String admin = "127.0.0.1:" + freePort();
+            String admin = "127.0.0.1:" + FreePorts.reserve();
             try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data).with(
                     "admin.address=" + admin, "oidc.issuer=" + issuer, "oidc.client-id=spillway",
                     "oidc.client-secret-file=" + Files.writeString(folder.resolve("secret"), "client secret\n"),
@@ -88,11 +87,5 @@ class SingleSignOnIT {
     private ScriptedServer provider(String kind) throws IOException {
         return ScriptedServer.start("identity_provider.sh", List.of(kind, folder.toString()),
                 server -> server.output().contains(" starting"));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

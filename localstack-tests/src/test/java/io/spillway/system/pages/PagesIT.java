@@ -1,7 +1,6 @@
 package io.spillway.system.pages;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.PlaywrightException;
 import com.microsoft.playwright.assertions.LocatorAssertions;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
@@ -292,10 +292,7 @@ class PagesIT {
     @Order(5)
     @Tag("faults") // the same pages are checked above, without alarms
     void pagesThatTellOfTroublesAreReadableToo() throws Exception {
-        int nobody;
-        try (ServerSocket free = new ServerSocket(0)) {
-            nobody = free.getLocalPort();
-        }
+        int nobody = FreePorts.reserve();
         spillway("webhook", "add", "billing", "http://127.0.0.1:" + nobody + "/", "--inside");
         QueueConfiguration created = QueueConfiguration.builder().queueArn("arn:spillway:sqs:::billing")
                 .events(Event.S3_OBJECT_CREATED).build();

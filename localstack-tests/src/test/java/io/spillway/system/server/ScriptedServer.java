@@ -1,8 +1,6 @@
 package io.spillway.system.server;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+
+import io.spillway.cluster.api.FreePorts;
 
 /** A process that one of the scripts in {@code servers} runs on a free port of 127.0.0.1. It ends with this JVM. */
 public final class ScriptedServer implements AutoCloseable {
@@ -44,7 +44,7 @@ public final class ScriptedServer implements AutoCloseable {
      * @throws IOException if it ends, or is not ready within six minutes; the message has its output
      */
     public static ScriptedServer start(String script, List<String> options, Readiness readiness) throws IOException {
-        int port = freePort();
+        int port = FreePorts.reserve();
         List<String> command = new ArrayList<>(List.of(script(script).toString(), "run", Integer.toString(port)));
         command.addAll(options);
         Path log = Files.createTempFile(script + "-", ".log");
@@ -77,12 +77,6 @@ public final class ScriptedServer implements AutoCloseable {
             throw new IOException(script + " is missing; run the tests in the folder of their module");
         }
         return script;
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     public URI endpoint() {

@@ -1,8 +1,6 @@
 package io.spillway.system.services;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +9,7 @@ import java.util.regex.Pattern;
 
 import io.spillway.cloud.s3.S3Access;
 import io.spillway.cloud.s3.S3CloudStore.S3Credentials;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.server.ScriptedServer;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -25,13 +24,8 @@ public record RealService(ScriptedServer server, String region, String key, Stri
 
     public static RealService start(String name) throws IOException {
         List<String> options = new ArrayList<>(List.of(name));
-        List<ServerSocket> held = new ArrayList<>();
         for (int i = 0; i < MORE_PORTS; i++) {
-            held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            options.add(Integer.toString(held.getLast().getLocalPort()));
-        }
-        for (ServerSocket socket : held) {
-            socket.close();
+            options.add(Integer.toString(FreePorts.reserve()));
         }
         ScriptedServer server = ScriptedServer.start("s3_service.sh", options,
                 started -> READY.matcher(started.output()).find());

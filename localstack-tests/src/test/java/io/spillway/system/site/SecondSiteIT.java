@@ -1,7 +1,5 @@
 package io.spillway.system.site;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +9,7 @@ import java.util.Random;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
@@ -40,7 +39,7 @@ class SecondSiteIT {
     @Tag("faults")
     void whatWasAcknowledgedIsAtBothSitesAfterKills() throws Exception {
         Launch first = Launch.on(folder.resolve("a")).with("metachunk.size=1MiB");
-        Launch second = Launch.on(folder.resolve("b")).with("metachunk.size=1MiB").atPort(freePort());
+        Launch second = Launch.on(folder.resolve("b")).with("metachunk.size=1MiB").atPort(FreePorts.reserve());
         AcknowledgedWrites ledger = new AcknowledgedWrites();
         Random random = new Random(4);
         ApplianceProcess a = ApplianceProcess.start(first);
@@ -108,7 +107,7 @@ class SecondSiteIT {
     @Test
     void whatOnlyTheSecondSiteKeepsStaysThere() throws Exception {
         Launch first = Launch.on(folder.resolve("a"));
-        Launch second = Launch.on(folder.resolve("b")).atPort(freePort());
+        Launch second = Launch.on(folder.resolve("b")).atPort(FreePorts.reserve());
         byte[] large = new byte[5 << 20];
         new Random(5).nextBytes(large);
         ApplianceProcess a = ApplianceProcess.start(first);
@@ -180,12 +179,6 @@ class SecondSiteIT {
             return !ask(site, "site", "left-behind", "list").isEmpty();
         } catch (Exception e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -2,8 +2,6 @@ package io.spillway.system.site;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,6 +17,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
@@ -55,7 +54,7 @@ class SharedTargetIT {
         String[] haste = {"metachunk.size=1MiB", "tier.release-grace=1s", "tier.garbage-grace=2s",
                 "tier.longest-upload=1s", "tier.interval=200ms"};
         Launch first = Launch.on(folder.resolve("a")).with(haste);
-        Launch second = Launch.on(folder.resolve("b")).with(haste).atPort(freePort());
+        Launch second = Launch.on(folder.resolve("b")).with(haste).atPort(FreePorts.reserve());
         ApplianceProcess a = ApplianceProcess.start(first);
         ApplianceProcess b = ApplianceProcess.start(second);
         try {
@@ -225,12 +224,6 @@ class SharedTargetIT {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-        }
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

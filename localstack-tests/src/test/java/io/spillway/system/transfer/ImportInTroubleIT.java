@@ -1,12 +1,11 @@
 package io.spillway.system.transfer;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
@@ -81,10 +80,7 @@ class ImportInTroubleIT {
     @Test
     void aSecondSiteGetsTheAgeAndExportsButDoesNotImport() throws Exception {
         Path share = oldFile(folder, "share/file", 100_000).getParent();
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.reserve();
         Operator primary = new Operator(folder.resolve("a"));
         Operator secondary = new Operator(folder.resolve("b"));
         try (ApplianceProcess _ = ApplianceProcess.start(Launch.on(primary.data()));

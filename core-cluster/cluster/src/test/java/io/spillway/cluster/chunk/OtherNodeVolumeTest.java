@@ -1,7 +1,6 @@
 package io.spillway.cluster.chunk;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -60,10 +60,7 @@ class OtherNodeVolumeTest implements ChunkVolumeContract {
         BlockBuffers buffers = new BlockBuffers(8, PATIENCE);
         there = DirectoryChunkVolume.open(root, new VolumeOwner(IDENTITY.cluster(), IDENTITY.node()),
                 new VolumeSettings(1 << 20, buffers));
-        NodeAddress address;
-        try (ServerSocket free = new ServerSocket(0)) {
-            address = new NodeAddress("127.0.0.1", free.getLocalPort());
-        }
+        NodeAddress address = new NodeAddress("127.0.0.1", FreePorts.reserve());
         server = new NodeServer(address, trusted, new ChunkService(List.of(there)));
         client = new NodeClient(address, IDENTITY.node(), trusted);
         volume = new OtherNodeVolume(IDENTITY.volume(), IDENTITY.node(), client, there::status, buffers);

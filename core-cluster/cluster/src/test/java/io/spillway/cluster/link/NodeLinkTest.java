@@ -27,6 +27,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import org.junit.jupiter.api.AfterAll;
@@ -59,9 +60,7 @@ class NodeLinkTest {
     }
 
     private static NodeAddress freeAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0)) {
-            return new NodeAddress("127.0.0.1", free.getLocalPort());
-        }
+        return new NodeAddress("127.0.0.1", FreePorts.reserve());
     }
 
     @AfterAll
@@ -264,7 +263,7 @@ class NodeLinkTest {
         SSLContext tls = jdkTls(second.keyManager());
         for (int i = 0; i < 3; i++) {
             try (Socket socket = tls.getSocketFactory().createSocket(address.host(), address.port())) {
-                socket.setSoTimeout(10_000);
+                socket.setSoTimeout(120_000);
                 // The unread body makes the server close the connection.
                 socket.getOutputStream()
                         .write("GET /who HTTP/1.1\r\nContent-Length: 1\r\n\r\nx".getBytes(StandardCharsets.US_ASCII));

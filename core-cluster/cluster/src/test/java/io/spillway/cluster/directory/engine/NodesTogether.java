@@ -1,7 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
@@ -24,6 +23,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.schedule.PeriodicTask;
@@ -70,7 +70,7 @@ final class NodesTogether implements AutoCloseable {
 
         Node(String name) throws IOException {
             path = folder.resolve(name);
-            address = new NodeAddress(HOST, freePorts());
+            address = new NodeAddress(HOST, FreePorts.reserve());
             Path file = folder.resolve(name + ".p12");
             if (first == null) {
                 first = NodeCertificates.found(file, cluster, id, HOST);
@@ -179,17 +179,6 @@ final class NodesTogether implements AutoCloseable {
         DirectorySettings usual = DirectorySettings.in(path);
         return new DirectorySettings(path, usual.openFiles(), log, Duration.ofMillis(200), usual.graces(), cluster,
                 usual.accountLimits(), usual.reserve());
-    }
-
-    /** A port whose next one is free too. */
-    private static int freePorts() throws IOException {
-        while (true) {
-            try (ServerSocket one = new ServerSocket(0); ServerSocket _ = new ServerSocket(one.getLocalPort() + 1)) {
-                return one.getLocalPort();
-            } catch (IOException | IllegalArgumentException _) {
-                // Another pair, then.
-            }
-        }
     }
 
     /** A node that was alone, and is the first of a group now. */

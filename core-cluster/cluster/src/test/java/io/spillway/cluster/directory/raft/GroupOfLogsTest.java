@@ -1,7 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.directory.raft.Membership.Member;
@@ -79,10 +79,8 @@ class GroupOfLogsTest {
         private ReplicatedLog log;
 
         Node(String name) throws IOException {
-            try (ServerSocket free = new ServerSocket(0)) {
-                member = new Member(name, HOST, free.getLocalPort(), trusted.keyManager(), trusted.trustManager(),
-                        trusted::isRevoked);
-            }
+            member = new Member(name, HOST, FreePorts.reserve(), trusted.keyManager(), trusted.trustManager(),
+                    trusted::isRevoked);
             nodes.put(name, this);
         }
 
