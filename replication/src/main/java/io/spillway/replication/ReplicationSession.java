@@ -104,7 +104,7 @@ final class ReplicationSession implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(new PeerSiteClient(site.endpoints(), key));
         this.awaited = new LongPollLink(members.random().nextLong());
-        Link link = dialled.isPresent() ? this::call : awaited;
+        Link link = dialled.isPresent() ? said -> call(said, timeouts.answer()) : awaited;
         members.node().arriving().forget(container -> !members.isForeign(container));
         this.receiver = new ChangeReceiver(members.namespace(), members.node(), members.keys(),
                 new PointerVerifier(members.targets().chunks(), threads), members.targets());
@@ -140,9 +140,10 @@ final class ReplicationSession implements AutoCloseable {
         return roles;
     }
 
-    private Answered call(Said said) throws IOException {
+    private Answered call(Said said, Duration timeout) throws IOException {
         Answered answer = MessageFormat.decode(
-                dialled.orElseThrow().call(PeerCall.path(SAY, members.namespace()), ANSWER, MessageFormat.encode(said)),
+                dialled.orElseThrow().call(PeerCall.path(SAY, members.namespace()), timeout,
+                        MessageFormat.encode(said)),
                 Answered.class);
         roles.hearNow();
         return answer;

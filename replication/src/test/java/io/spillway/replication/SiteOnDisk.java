@@ -92,9 +92,9 @@ import org.jspecify.annotations.Nullable;
 final class SiteOnDisk implements AutoCloseable {
     static final AccountName ACCOUNT = new AccountName("default");
     /** A site that is busy with other tests is not silent; {@link #skip} makes one so. */
-    private static final ChangeSender.Timeouts QUICK = new ChangeSender.Timeouts(Duration.ofSeconds(3),
+    static final ChangeSender.Timeouts QUICK = new ChangeSender.Timeouts(Duration.ofSeconds(3),
             Duration.ofMillis(300),
-            Duration.ofSeconds(30), Duration.ofMillis(100), 1 << 20);
+            Duration.ofSeconds(30), Duration.ofMillis(100), ChangeSender.Timeouts.USUAL.answer(), 1 << 20);
 
     /** On a machine that does ten other things, too. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

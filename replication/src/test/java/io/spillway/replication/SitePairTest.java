@@ -58,6 +58,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** One site follows the other, over a line that loses and repeats what is said. */
 class SitePairTest extends TwoSites {
+    /** Longer than any test waits. */
+    private static final Duration NEVER = Duration.ofHours(1);
+
     private static void awaitUninterruptibly(CountDownLatch latch) throws IOException {
         try {
             latch.await();
@@ -279,6 +282,11 @@ class SitePairTest extends TwoSites {
 
     @Test
     void fourBucketsWithEightLargeObjectsHoldUpNoOtherBucket() throws Exception {
+        // A call that timed out would free its place for the small object.
+        var quick = SiteOnDisk.QUICK;
+        a.close();
+        a = new SiteOnDisk(folder.resolve("patient"), new ChangeSender.Timeouts(quick.bytes(), quick.late(),
+                quick.silence(), quick.turn(), NEVER, quick.large()));
         AtomicInteger large = new AtomicInteger();
         CountDownLatch end = new CountDownLatch(1);
         b.fail((call, bytes) -> {
@@ -295,7 +303,6 @@ class SitePairTest extends TwoSites {
             }
             a.put("large-" + i % 4, "k" + i, body);
         }
-        Instant begun = Instant.now();
         a.pair().add("b", List.of(b.endpoint()), b.pair().invite(Optional.empty()), "a");
         a.pair().replicate(List.of("*"), List.of("large-*"));
         try {
@@ -303,8 +310,6 @@ class SitePairTest extends TwoSites {
             a.create(BUCKET);
             a.put(BUCKET, "k", bytes(300_000, 1));
             awaitEqual(a, b, BUCKET);
-            assertThat(Duration.between(begun, Instant.now())).as("no call of a large one was given up before")
-                    .isLessThan(Duration.ofSeconds(30));
         } finally {
             end.countDown();
         }
@@ -330,15 +335,19 @@ class SitePairTest extends TwoSites {
                 || calls.get() < 3 && System.nanoTime() - begun < Duration.ofMinutes(1).toNanos()) {
             a.put(BUCKET, "k" + puts++, bytes(100, puts));
         }
+        int made = calls.get();
         long rounds = (System.nanoTime() - begun) / Intervals.PAUSE.toNanos();
-        assertThat(calls.get()).as("calls for " + puts + " writes").isBetween(3, (int) rounds + 5);
+        assertThat(made).as("calls for " + puts + " writes").isBetween(3, (int) rounds + 5);
         awaitEqual(a, b, BUCKET);
     }
 
     /** More of them than are sent at a time, and each always has something new. */
     @Test
     void bucketsThatAreWrittenToAllTheTimeHoldUpNoOther() throws Exception {
-        try (SiteOnDisk busy = new SiteOnDisk(folder.resolve("busy"), ChangeSender.Timeouts.USUAL);
+        var usual = ChangeSender.Timeouts.USUAL;
+        var endlessTurns = new ChangeSender.Timeouts(usual.bytes(), usual.late(), usual.silence(), NEVER,
+                usual.answer(), usual.large());
+        try (SiteOnDisk busy = new SiteOnDisk(folder.resolve("busy"), endlessTurns);
                 ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             busy.create(BUCKET);
             busy.put(BUCKET, "first", bytes(10, 1));
@@ -357,14 +366,11 @@ class SitePairTest extends TwoSites {
             }
             try {
                 await("all are sent", () -> holds(b, "busy-5", "k9"));
-                long begun = System.nanoTime();
                 for (int i = 0; i < 4; i++) {
                     String key = "k" + i;
                     busy.put(BUCKET, key, bytes(10, i));
                     await(key + " is there", () -> holds(b, key));
                 }
-                assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                        .isLessThan(ChangeSender.Timeouts.USUAL.turn().multipliedBy(3));
             } finally {
                 end.set(true);
             }

@@ -65,11 +65,13 @@ public final class ChangeSender {
      * @param late until what could not be sent is tried again
      * @param silence after which a site does not answer any more
      * @param turn until a container that has more to send lets others go first
+     * @param answer until a call to the other site is given up
      * @param large bytes of an object that may take long, and then holds up no smaller one
      */
-    public record Timeouts(Duration bytes, Duration late, Duration silence, Duration turn, long large) {
+    public record Timeouts(Duration bytes, Duration late, Duration silence, Duration turn, Duration answer,
+            long large) {
         public static final Timeouts USUAL = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(30),
-                Duration.ofSeconds(5), Duration.ofSeconds(10), 16 << 20);
+                Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(30), 16 << 20);
     }
 
     /**

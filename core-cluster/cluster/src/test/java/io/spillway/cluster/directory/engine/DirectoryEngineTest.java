@@ -196,10 +196,9 @@ class DirectoryEngineTest {
                     return reached(asked);
                 })));
         assertThat(reached(held)).isTrue();
-        long begun = System.nanoTime();
-        assertThat(directory.propose(id, put, Duration.ofMillis(1))).isInstanceOf(Outcome.Unknown.class);
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).as("long before the log itself gives up")
-                .isLessThan(Duration.ofSeconds(8));
+        assertThat(directory.propose(id, put, Duration.ofMillis(1))).isInstanceOfSatisfying(Outcome.Unknown.class,
+                unknown -> assertThat(unknown.reason()).as("the caller's timeout, not the log's")
+                        .contains("no answer in time"));
         asked.countDown();
         assertThat(busy.get()).isTrue();
         assertThat(directory.propose(id, put, Directory.PATIENCE)).as("the same operation, with patience")
