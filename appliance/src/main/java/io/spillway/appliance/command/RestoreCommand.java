@@ -240,7 +240,7 @@ final class RestoreCommand implements Callable<Integer> {
                                 + " storage policies, accounts without objects, access keys, targets and policies are gone");
             }
             rebuilt.findings().stream()
-                    .filter(finding -> !(finding instanceof Finding.Removed) && !(finding instanceof Finding.Inherited))
+                    .filter(finding -> !(finding instanceof Finding.Removed) && !isNote(finding))
                     .map(RestoreProblems::sentence).forEach(problems::add);
             if (!rebuilt.dropped().accessKeys().isEmpty()) {
                 problems.add(
@@ -275,6 +275,10 @@ final class RestoreCommand implements Callable<Integer> {
             return problems;
         }
 
+        private static boolean isNote(Finding finding) {
+            return finding instanceof Finding.Inherited || finding instanceof Finding.DeletedCopy;
+        }
+
         private static Stream<Finding.Inherited> inherited(RestoreReport report) {
             return report.rebuilt().findings().stream().filter(Finding.Inherited.class::isInstance)
                     .map(Finding.Inherited.class::cast);
@@ -283,11 +287,13 @@ final class RestoreCommand implements Callable<Integer> {
         /** What is worth knowing, and no loss. */
         static List<String> notes(NodeRestore.Restored restored) {
             RestoreReport report = restored.report();
-            List<String> notes = new ArrayList<>(Stream.concat(inherited(report).map(RestoreProblems::sentence), report
-                    .reach().formerOwners()
-                    .stream()
-                    .map(owner -> "to read the buckets as a former owner left them, restore with --former-owner "
-                            + owner))
+            List<String> notes = new ArrayList<>(Stream.concat(
+                    report.rebuilt().findings().stream().filter(RestoreProblems::isNote).map(RestoreProblems::sentence),
+                    report
+                            .reach().formerOwners()
+                            .stream()
+                            .map(owner -> "to read the buckets as a former owner left them, restore with --former-owner "
+                                    + owner))
                     .toList());
             report.reach().plainSettings()
                     .ifPresent(target -> notes.add("the newest settings come from the unencrypted target " + target
@@ -338,6 +344,10 @@ final class RestoreCommand implements Callable<Integer> {
                     "the former owner's changes to bucket " + name + " of account " + account
                             + ", whose replication had ended or was incomplete; to read them, restore with --former-owner "
                             + owner;
+                case Finding.DeletedCopy(var account, var name, var owner) -> "bucket " + name + " of account "
+                        + account
+                        + " was deleted after the takeover and stays deleted. The former owner was not replicating it,"
+                        + " and may have had other objects; to read them, restore with --former-owner " + owner;
                 case Finding.WithoutFile(var _, var account, var name) -> "bucket " + name + " of account " + account
                         + ", of which there is no copy; it answers 503 and holds its name";
                 case Finding.WithoutRow(var _, var account, var name) -> "the settings of bucket " + name

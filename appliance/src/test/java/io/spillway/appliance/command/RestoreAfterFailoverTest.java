@@ -242,4 +242,16 @@ class RestoreAfterFailoverTest extends DisasterScenario {
         assertThat(secondary.routes().targets().takeOver("cold").details())
                 .anyMatch(line -> line.contains("(archive, hot-1)"));
     }
+
+    @Test
+    void aDeletedCopyDoesNotHideTheFormerOwnersLaterChanges() throws Exception {
+        leading.end(List.of("hot-2"));
+        tier(primary, "hot-2", "later", "cold");
+        failOver();
+        deleteBucket(secondary, "hot-2");
+        backUp(secondary, "cold");
+
+        assertThat(answer(restore("cold", "--rehearse")).notes())
+                .anyMatch(note -> note.contains("bucket hot-2") && note.contains("--former-owner " + first.cluster()));
+    }
 }

@@ -104,6 +104,9 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
         /** The container is a kept or incomplete copy, and a former owner's backup has changes that it never received. */
         record StaleCopy(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
 
+        /** A later owner deleted a container of this name, but a former owner's backup may have changes that it never received. */
+        record DeletedCopy(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
+
         /** The container was removed before the namespace's copy was made: it stays removed. */
         record Removed(ContainerRef container, AccountName account, ContainerName name) implements Finding {}
     }

@@ -56,11 +56,16 @@ final class Inheritance {
                 .filter(row -> row.ref().equals(file.ref()));
         if (incarnation.isEmpty() || !file.open()
                 || (listed.isEmpty()
-                        && theirs.filter(namespace -> given(namespace, file) >= incarnation.get()).isPresent())
-                || Stream
-                        .concat(Stream.of(own),
-                                namespaces.values().stream().filter(later -> !theirs.equals(Optional.of(later))))
-                        .anyMatch(later -> hasDeleted(later, file, incarnation.get()))) {
+                        && theirs.filter(namespace -> given(namespace, file) >= incarnation.get()).isPresent())) {
+            return false;
+        }
+        if (Stream
+                .concat(Stream.of(own),
+                        namespaces.values().stream().filter(later -> !theirs.equals(Optional.of(later))))
+                .anyMatch(later -> hasDeleted(later, file, incarnation.get()))) {
+            if (!file.replicating()) {
+                findings.add(new Finding.DeletedCopy(file.account(), file.name(), owner));
+            }
             return false;
         }
         if (named.isEmpty()) {
