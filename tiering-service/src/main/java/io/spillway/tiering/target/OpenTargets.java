@@ -199,7 +199,9 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     /** The other site takes the writes now and has taken the target over. This one goes on reading there. */
     private void leaveToOtherSite(TargetRecord record) {
-        if (records.find(record.name()).filter(record::equals).isPresent()) {
+        // Storing an unchanged record could overwrite that of a concurrent takeover.
+        if (!TargetRequest.isReadOnly(record.settings())
+                && records.find(record.name()).filter(record::equals).isPresent()) {
             Map<String, String> settings = new HashMap<>(record.settings());
             settings.put(TargetOptions.READ_ONLY, "on");
             records.put(new TargetRecord(record.name(), record.kind(), record.fingerprint(), record.ownerEpoch(),
