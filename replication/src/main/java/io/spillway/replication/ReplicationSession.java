@@ -289,7 +289,10 @@ final class ReplicationSession implements AutoCloseable {
                         "the other site is also a primary, in epoch " + roles.site().epoch());
                 case Said _ when !NamespaceCheck.allows(members, said) ->
                     new Message.Failed("the sites are paired for namespace " + members.namespace() + " only");
-                case Message.Accounts accounts -> take(accounts);
+                case Message.Accounts accounts -> {
+                    leftBehind.changes().settleKnown(accounts.containers());
+                    yield take(accounts);
+                }
                 case Message.Functions functions -> take(functions);
                 case Message.Settings(var request) -> new Message.Settings(replica.answer(request));
                 case Message.Where(ContainerRef container) -> receiver.where(container);

@@ -147,7 +147,8 @@ final class SiteAlarms {
                             + " metadata changes"
                             + (changes.unmerged() == 0
                                     ? ""
-                                    : ", including " + changes.unmerged() + " locks that are not in force yet")
+                                    : ", including " + changes.unmerged()
+                                            + " locks or exemptions that are not in force yet")
                             + "; see them with: spillway site left-behind list, then take or drop them");
         } else if (here + there > 0) {
             alarms.raise(ofLeft(site), here + there + " objects were written "

@@ -3,10 +3,12 @@ package io.spillway.replication;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
@@ -15,12 +17,16 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.replication.protocol.DivergentChangePage;
 import io.spillway.replication.settings.SettingsSync;
 import org.junit.jupiter.api.Test;
 
@@ -175,8 +181,7 @@ class SettingsSyncTest extends TwoSites {
         assertThat(b.node().directory().stream().late(bucket(b), Optional.empty(), 10)).hasSize(1);
     }
 
-    @Test
-    void anUpgradeSendsOlderExemptionsAndKeepsDeletedKeysDeleted() throws Exception {
+    private void useLevel24AtB() throws Exception {
         b.close();
         try (NamespaceRefit older = NamespaceRefit
                 .open(Files.createDirectories(folder.resolve("older/directory")).resolve("directory.db"))) {
@@ -184,11 +189,56 @@ class SettingsSyncTest extends TwoSites {
             older.commit(0);
         }
         b = site("older");
+    }
+
+    private record Counted(Map<String, String> months) implements StateTable {
+        @Override
+        public StateKind kind() {
+            return StateKind.USAGE_LEDGER;
+        }
+
+        @Override
+        public Map<String, String> read(NamespaceName namespace) {
+            return Map.copyOf(months);
+        }
+
+        @Override
+        public void write(NamespaceName namespace, String id, Optional<String> value) {
+            months.put(id, value.orElseThrow());
+        }
+
+        @Override
+        public void absorb(NamespaceName namespace, String id, String value) {
+            months.merge(id, value, (ours, theirs) -> ours.contains(theirs) ? ours : ours + theirs);
+        }
+    }
+
+    @Test
+    void anUpgradeAfterASwitchoverKeepsWhatBothSitesCounted() throws Exception {
+        useLevel24AtB();
+        pair();
+        b.pair().promote(false);
+        var former = new Counted(new ConcurrentHashMap<>(Map.of("2027-04", "a")));
+        a.stop();
+        b.stop();
+        a.replicate(former);
+        b.replicate(new Counted(new ConcurrentHashMap<>(Map.of("2027-04", "b"))));
+        b.open();
+
+        var _ = b.node().directory().propose(new NamespaceCommand.RaiseLevel(25)).applied();
+        a.open();
+
+        await("the primary's figures", () -> !former.months().containsValue("a"));
+        assertThat(former.months()).containsEntry("2027-04", "ba");
+    }
+
+    @Test
+    void anUpgradeSendsOlderExemptionsAndKeepsDeletedKeysDeleted() throws Exception {
+        useLevel24AtB();
         addKeys(a, "DELETED", "KEPT");
         pair();
         read(a);
-        var _ = a.node().directory()
-                .propose(new ContainerCommand.Stay(bucket(a), List.of(object(a).generation()), LATER)).applied();
+        exempt(a);
         var _ = a.pair().verify();
         assertThat(object(b).stays()).isEmpty();
         b.cutOff();
@@ -203,5 +253,60 @@ class SettingsSyncTest extends TwoSites {
 
         assertThat(object(b).stays()).contains(LATER);
         assertThat(object(b).lastRead()).contains(LATER);
+    }
+
+    private static void exempt(SiteOnDisk site) throws Exception {
+        var _ = site.node().directory()
+                .propose(new ContainerCommand.Stay(bucket(site), List.of(object(site).generation()), LATER)).applied();
+    }
+
+    @Test
+    void anExemptionThatWasNotSentIsMerged() throws Exception {
+        pair();
+        b.cutOff();
+        exempt(a);
+        failOver();
+
+        rejoin();
+
+        await("the merge", () -> object(b).stays().equals(Optional.of(LATER)));
+        await("nothing stays listed", () -> a.pair().lag().orElseThrow().left() == 0);
+    }
+
+    @Test
+    void anExemptObjectThatThePromotedSiteRemovedIsLeftBehind() throws Exception {
+        pair();
+        b.cutOff();
+        exempt(a);
+        failOver();
+        b.delete(BUCKET, KEY.value(), Optional.empty());
+
+        rejoin();
+        awaitEqual(b, a, BUCKET);
+
+        assertThat(a.pair().leftBehind().list(ALL_LEFT, Optional.empty()).objects()).hasSize(1);
+        await("the primary hears of it", () -> b.pair().leftBehind().countedThere() == 1);
+        assertThat(b.pair().leftBehind().take(named(KEY.value()), Optional.empty(), Optional.empty()).kept()).isEmpty();
+        assertThat(b.read(BUCKET, KEY.value())).isEqualTo(text("one"));
+    }
+
+    @Test
+    void anEmptyBucketThatWasNotSentIsListedAndCanBeTaken() throws Exception {
+        a.create(BUCKET);
+        a.pairWith(b, "*");
+        awaitEqual(a, b, BUCKET);
+        b.cutOff();
+        a.create("empty");
+        failOver();
+
+        rejoin();
+
+        assertThat(a.pair().leftBehind().changes().list(ALL_LEFT, DivergentChangePage.Cursor.START).entries())
+                .map(entry -> entry.container().name().value()).containsExactly("empty");
+        await("the primary hears of it", () -> b.pair().leftBehind().changes().total().all() == 1);
+        assertThat(b.pair().leftBehind().changes().take(ALL_LEFT, DivergentChangePage.Cursor.START).done()).isOne();
+        b.put("empty", "first", text("b"));
+        b.skip(Duration.ofSeconds(10));
+        awaitEqual(b, a, "empty");
     }
 }

@@ -68,6 +68,7 @@ import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
@@ -107,6 +108,7 @@ final class SiteOnDisk implements AutoCloseable {
     private final VolumeOwner owner;
     private final Others others;
     private final HttpServer server;
+    private volatile LocalSettings settings = LocalSettings.NONE;
     private volatile Fault fault = Fault.NONE;
     private volatile BucketSelector choice = (_, _, _) -> false;
     private volatile Consumer<Recorded> recorder = _ -> {};
@@ -219,9 +221,14 @@ final class SiteOnDisk implements AutoCloseable {
         stored = sites;
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
                 new SealedIdentities(opened.directory(), master), new SealedFunctions(opened.directory(), master),
-                LocalTargets.NONE, LocalSettings.NONE, owner.cluster(), new PresentChoice(), new AlarmMap(),
+                LocalTargets.NONE, settings, owner.cluster(), new PresentChoice(), new AlarmMap(),
                 others::ask,
                 new PairClock(), random, Duration.ofMinutes(5)), timeouts);
+    }
+
+    /** Takes effect at the next start. */
+    void replicate(StateTable table) {
+        settings = new LocalSettings(List.of(table), Set.of(), LocalSettings.NONE.targets());
     }
 
     /** What a test has chosen last. */

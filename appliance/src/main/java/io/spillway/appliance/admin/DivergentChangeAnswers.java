@@ -63,7 +63,8 @@ final class DivergentChangeAnswers {
 
     private static String describe(DivergentChange change) {
         return switch (change.kind()) {
-            case LOCK -> describe(change.head().orElseThrow().lock())
+            case LOCK -> change.stays().map(until -> "exempt from rules until " + until)
+                    .orElseGet(() -> describe(change.head().orElseThrow().lock()))
                     + (change.unmerged() ? "; not merged yet" : "; merged into the stricter mode and the later date");
             case TAGS -> "tags " + change.head().orElseThrow().tags().pairs();
             case ATTRIBUTES -> {

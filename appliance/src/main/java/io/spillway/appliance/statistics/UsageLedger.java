@@ -35,6 +35,7 @@ public final class UsageLedger implements StateTable {
     static final String BYTES = "@bytes";
     private static final String BYTE_MONTHS = "+byte-months";
     private static final String ACCRUED = "+cost";
+    private static final String ABSORBED = "^absorbed";
     private static final String PREFIX = StateKind.USAGE_LEDGER.prefix();
     /** Keeps a row well within a log entry. */
     private static final int PER_ROW = 100;
@@ -123,7 +124,7 @@ public final class UsageLedger implements StateTable {
         Map<Item, Sample> theirs = parse(value.stream());
         theirs.keySet().removeIf(item -> !namespace.contains(item.account));
         Map<Item, Sample> lines = load(month);
-        if (!rows.all(PREFIX + month.plusMonths(1) + "/").isEmpty()) {
+        if (isOver(month)) {
             // Below format level 25 each site had its own ledger, and this one may have been the primary in a month that is over.
             for (String measure : List.of(Traffic.WRITES, ACCRUED)) {
                 Map<String, Double> here = totals(lines, measure);
@@ -136,6 +137,31 @@ public final class UsageLedger implements StateTable {
         lines.keySet().removeIf(item -> accounts.contains(item.account) && !theirs.containsKey(item));
         lines.putAll(theirs);
         store(month, lines, _ -> {});
+    }
+
+    /** Requests add up. Both sites may have counted the same storage, so the larger figure stands. Past months stay where they are. */
+    @Override
+    public synchronized void absorb(NamespaceName namespace, String id, String value) throws ObjectStoreException {
+        YearMonth month = YearMonth.parse(NamespaceName.local(id));
+        if (isOver(month)) {
+            return;
+        }
+        Map<Item, Sample> lines = load(month);
+        parse(Stream.of(value)).forEach((item, theirs) -> {
+            Sample ours = lines.getOrDefault(item, new Sample(theirs.at(), Map.of()));
+            Map<String, Double> values = new HashMap<>(ours.values());
+            if (namespace.contains(item.account) && values.put(ABSORBED, 1.0) == null) {
+                theirs.values().keySet().stream().filter(name -> name.startsWith("+"))
+                        .forEach(name -> values.merge(name, theirs.get(name),
+                                item.place.isEmpty() ? Double::sum : Math::max));
+                lines.put(item, new Sample(ours.at(), values));
+            }
+        });
+        store(month, lines, _ -> {});
+    }
+
+    private boolean isOver(YearMonth month) {
+        return !rows.all(PREFIX + month.plusMonths(1) + "/").isEmpty();
     }
 
     private static Map<String, Double> totals(Map<Item, Sample> lines, String measure) {

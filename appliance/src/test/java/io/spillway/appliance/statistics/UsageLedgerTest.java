@@ -86,4 +86,24 @@ class UsageLedgerTest {
 
         assertThat(former.read(APRIL, may, Optional.empty()).getFirst().cost()).hasValue(10);
     }
+
+    @Test
+    void whatAFormerPrimaryCountedThisMonthIsAddedOnce() throws Exception {
+        var former = new UsageLedger(new KeptTexts.InMemoryTexts());
+        var primary = new UsageLedger(rows);
+        Instant switchover = BEGIN.plus(Duration.ofDays(15));
+        former.save(BEGIN, stored(100));
+        var _ = former.extract(Sample.parse("0 +reads/lab=3"));
+        former.save(switchover, stored(100));
+        var _ = primary.extract(Sample.parse("0 +reads/lab=4"));
+        primary.save(switchover, stored(100));
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            primary.absorb(NamespaceName.DEFAULT, "2027-04", former.read(NamespaceName.DEFAULT).get("2027-04"));
+            primary.save(switchover, stored(100));
+        }
+
+        assertThat(primary.read(APRIL, BEGIN.plus(Duration.ofDays(40)), Optional.empty()))
+                .map(line -> line.reads() + " " + line.byteMonths()).containsExactly("7 0.0", "0 100.0");
+    }
 }

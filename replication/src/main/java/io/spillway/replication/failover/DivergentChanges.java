@@ -260,6 +260,18 @@ public final class DivergentChanges {
         return new Message.Here(request.ids().size());
     }
 
+    /** Forgets the bare creation of buckets that the primary turns out to have. */
+    public void settleKnown(List<ContainerEntry> atPrimary) throws ObjectStoreException {
+        for (ContainerRef container : atPrimary.stream().map(ContainerEntry::ref).filter(counts::containsKey)
+                .filter(this::exists).toList()) {
+            for (DivergentChange change : directory.stream().divergentChanges(container, 0, 1)) {
+                if (change.position() == 0 && change.settings().equals(Optional.of(DivergentChange.UNCONFIGURED))) {
+                    var _ = settle(new Message.SettleChanges(container, List.of(change.id()), Scope.ALL));
+                }
+            }
+        }
+    }
+
     private <T> T ask(Message.Said request, Class<T> expected) throws IOException {
         Message.Answered answer = link.say(request);
         if (!expected.isInstance(answer)) {

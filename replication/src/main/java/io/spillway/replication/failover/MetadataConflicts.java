@@ -46,7 +46,8 @@ final class MetadataConflicts {
         }
         boolean named = wanted.key().isPresent();
         return switch (entry.change().kind()) {
-            case LOCK -> unless(hasSameLock(entry), "the lock here differs, and stays in force; drop this entry");
+            case LOCK -> unless(entry.change().stays().isPresent() || hasSameLock(entry),
+                    "the lock here differs, and stays in force; drop this entry");
             case MARKER -> unless(named, "it is a delete; take it by its key, or drop it");
             case DELETE -> unless(wanted.version().isPresent(),
                     "it is a permanent delete; take it by its key and --version-id, or drop it");

@@ -294,7 +294,8 @@ public final class SiteRoles {
             if (writing && (told || members.isChosen(site, site.buckets(), container))) {
                 stream.stopWriting(container.ref());
             }
-            if (!told && !stream.isWriting(container.ref()) && isOwn(stream.standing(container.ref()))) {
+            if (!told && !stream.isWriting(container.ref()) && (isOwn(stream.standing(container.ref()))
+                    || writing && stream.standing(container.ref()).position() == 0)) {
                 leftBehind.leave(container.ref());
             }
         }

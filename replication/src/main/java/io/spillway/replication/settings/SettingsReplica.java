@@ -101,6 +101,10 @@ public final class SettingsReplica {
         return Objects.requireNonNull(tables.get(kindOf(name)), name);
     }
 
+    boolean protects(String name) {
+        return table(name).protects(idOf(name));
+    }
+
     Set<String> ids(StateKind kind) {
         return Optional.ofNullable(tables.get(SyncRecord.entry(kind, "")))
                 .map(table -> table.outline(namespace).keySet()).orElse(Set.of());

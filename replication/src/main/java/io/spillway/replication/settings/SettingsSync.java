@@ -3,40 +3,19 @@ package io.spillway.replication.settings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
-import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.SealedSites.Site;
-import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.protocol.Link;
-import io.spillway.replication.protocol.Message;
-import io.spillway.replication.protocol.SettingsMessage;
-import io.spillway.replication.protocol.SettingsMessage.Outline;
-import io.spillway.replication.protocol.SettingsMessage.Value;
-import io.spillway.replication.protocol.SettingsMessage.Values;
-import io.spillway.replication.protocol.SettingsMessage.Written;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.SettingDifference;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import static io.spillway.replication.settings.SettingsMerge.ABSENT;
 
 /**
  * Runs on the primary, and keeps the secondary's settings equal to its own. After a change of roles it first takes what the former
@@ -46,20 +25,13 @@ public final class SettingsSync {
     /** Sends the counters, and notices what the secondary has changed for itself. */
     private static final Duration PERIOD = Duration.ofSeconds(30);
     private static final Duration RETRY = Duration.ofSeconds(10);
-    /** Each entry takes the receiver up to four commits, and a call has 30 seconds. */
-    private static final int BATCH = 50;
-    /** Fits a log entry. */
-    private static final int MAX_REPORTED = 100;
-    private static final String CONFIGURATION = "configuration/";
-    private static final String EXEMPTIONS = "exemptions-due";
-    private static final Logger LOG = LoggerFactory.getLogger(SettingsSync.class);
 
     private final SiteContext site;
     private final SettingsReplica local;
     private final Link link;
     private volatile int levelThere;
     private volatile long comparedEpoch;
-    private volatile Optional<Exchange> unfinished = Optional.empty();
+    private volatile Optional<SettingsExchange> unfinished = Optional.empty();
     private volatile List<SettingDifference> withheld = List.of();
     private Object sent = new Object();
     private Instant due = Instant.EPOCH;
@@ -86,11 +58,11 @@ public final class SettingsSync {
 
     /** Whether the secondary has objects from before format level 25, which lack their exemptions and last reads. */
     public boolean owesExemptions() {
-        return local.record().has(EXEMPTIONS);
+        return local.record().has(SettingsExchange.EXEMPTIONS);
     }
 
     public void sentExemptions() throws ObjectStoreException {
-        local.record().flag(EXEMPTIONS, false);
+        local.record().flag(SettingsExchange.EXEMPTIONS, false);
     }
 
     public boolean isSending() {
@@ -105,7 +77,8 @@ public final class SettingsSync {
     /** Names the first stored setting that a failover would lose or undo. */
     public Optional<String> problem() {
         List<SettingDifference> blocking = differences().stream()
-                .filter(difference -> difference.blocking() && !difference.setting().startsWith(CONFIGURATION))
+                .filter(difference -> difference.blocking()
+                        && !difference.setting().startsWith(SettingsExchange.CONFIGURATION))
                 .toList();
         return blocking.stream().findFirst()
                 .map(first -> "setting " + first
@@ -132,7 +105,7 @@ public final class SettingsSync {
             // A failure leads to a new comparison, since the ticket may be void.
             Object stamp = sent;
             sent = new Object();
-            unfinished.get().step();
+            send(unfinished.get());
             sent = stamp;
         }
     }
@@ -143,18 +116,28 @@ public final class SettingsSync {
         sent = new Object();
         due = site.clock().instant().plus(PERIOD);
         if (isActive()) {
-            new Exchange(peer).push();
+            var exchange = new SettingsExchange(site, local, link, peer);
+            exchange.plan();
+            send(exchange);
         } else {
             withheld = local.outline().digests().keySet().stream()
                     .filter(name -> local.table(name).kind().site() == StateKind.Site.COPIED)
                     .map(name -> new SettingDifference(name,
                             "it is not replicated below format level 25; upgrade both sites, and run"
                                     + " there: spillway upgrade finish",
-                            protects(name)))
-                    .sorted(Comparator.comparing(difference -> !difference.blocking())).limit(MAX_REPORTED).toList();
+                            local.protects(name)))
+                    .sorted(Comparator.comparing(difference -> !difference.blocking()))
+                    .limit(SettingsExchange.MAX_REPORTED).toList();
         }
         sent = stamp;
         comparedEpoch = peer.epoch();
+    }
+
+    private void send(SettingsExchange exchange) throws IOException, ObjectStoreException {
+        unfinished = exchange.step() ? Optional.empty() : Optional.of(exchange);
+        if (exchange.wasRefused()) {
+            due = site.clock().instant().plus(RETRY);
+        }
     }
 
     public boolean hasCompared(Site peer) {
@@ -177,269 +160,10 @@ public final class SettingsSync {
         if (!isActive()) {
             throw new IOException("both sites must answer and have format level 25; see: spillway site status");
         }
-        Exchange exchange = new Exchange(peer);
-        if (!exchange.names().contains(name) || exchange.ours(name).equals(exchange.theirs(name))
-                || !local.table(name).kind().site().isSetting()) {
-            throw new IOException(
-                    "no setting \"" + name + "\" differs between the sites; see: spillway site settings list");
-        }
-        List<String> one = new ArrayList<>(List.of(name));
-        List<SettingDifference> refused = keep == Side.PRIMARY ? exchange.send(one) : exchange.take(one);
+        List<SettingDifference> refused = new SettingsExchange(site, local, link, peer).resolve(name, keep);
         compare(peer);
         if (!refused.isEmpty()) {
             throw new IOException(refused.getFirst().toString());
-        }
-    }
-
-    private boolean followsAnyBucket() {
-        DirectoryEngine directory = site.node().directory();
-        return site.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
-                .anyMatch(bucket -> {
-                    try {
-                        return directory.stream().isFollowed(bucket.ref(), Section.SITE);
-                    } catch (ObjectStoreException _) {
-                        return true;
-                    }
-                });
-    }
-
-    private boolean protects(String name) {
-        return local.table(name).protects(SettingsReplica.idOf(name));
-    }
-
-    private <T extends SettingsMessage> T ask(SettingsMessage request, Class<T> type) throws IOException {
-        Message.Answered answer = link.say(new Message.Settings(request));
-        if (answer instanceof Message.Settings(SettingsMessage body) && type.isInstance(body)) {
-            return type.cast(body);
-        }
-        throw new IOException("settings are not replicated: "
-                + (answer instanceof Message.Failed(String reason) ? reason : "the other site answered " + answer));
-    }
-
-    /** One comparison, and the sending that follows from it. */
-    private final class Exchange {
-        private final SettingsMerge merge;
-        private final Outline there;
-        private final Map<String, String> base;
-        private final List<String> queue = new ArrayList<>();
-        private final List<SettingDifference> differences = new ArrayList<>();
-        private Outline here;
-
-        Exchange(Site peer) throws IOException, ObjectStoreException {
-            long epoch = peer.epoch();
-            merge = new SettingsMerge(site.self(), peer.id());
-            local.record().flag(SettingsReplica.LED, true);
-            there = ask(new SettingsMessage.Read(epoch, peer.name(), local.hasConsent()), Outline.class);
-            here = local.outline();
-            base = new HashMap<>(here.baseEpoch() > there.baseEpoch() ? here.base() : there.base());
-            if (there.led()) {
-                pull();
-            } else if (there.baseEpoch() == 0 && followsAnyBucket()) {
-                local.record().flag(EXEMPTIONS, true);
-            }
-            if (there.led() || there.baseEpoch() != epoch) {
-                Map<String, String> changes = new HashMap<>(base);
-                there.base().keySet().forEach(name -> changes.putIfAbsent(name, ABSENT));
-                if (there.baseEpoch() > 0) {
-                    changes.entrySet().removeAll(there.base().entrySet());
-                }
-                rebase(changes);
-                var _ = ask(new SettingsMessage.Rebase(there.ticket(), Map.of(), /* complete= */ true), Written.class);
-            }
-        }
-
-        private String ours(String name) {
-            return here.digests().getOrDefault(name, ABSENT);
-        }
-
-        private String theirs(String name) {
-            return there.digests().getOrDefault(name, ABSENT);
-        }
-
-        private String base(String name) {
-            return base.getOrDefault(name, ABSENT);
-        }
-
-        private List<String> names() {
-            return Stream.of(here.digests(), there.digests(), base).flatMap(map -> map.keySet().stream()).distinct()
-                    .filter(name -> isCompared(SettingsReplica.kindOf(name)) && !there.pinned().contains(name)).sorted()
-                    .toList();
-        }
-
-        private boolean isCompared(String kind) {
-            return here.kinds().contains(kind) && there.kinds().contains(kind);
-        }
-
-        private void pull() throws IOException, ObjectStoreException {
-            List<String> unsent = new ArrayList<>();
-            for (String name : names()) {
-                var verdict = here.pinned().contains(name) || isOfRemovedAccount(name)
-                        ? SettingsMerge.Verdict.keep(theirs(name))
-                        : merge.pull(local.table(name).kind(), ours(name), theirs(name), base(name));
-                if (verdict.copy()) {
-                    unsent.add(name);
-                } else {
-                    base.put(name, verdict.base());
-                }
-            }
-            // A renamed policy overlaps its predecessor, so that goes first.
-            unsent.sort(Comparator
-                    .comparingInt(name -> local.table(name).kind() == StateKind.POLICIES && theirs(name).equals(ABSENT)
-                            ? 0
-                            : rank(name, theirs(name), ours(name))));
-            List<String> taken = new ArrayList<>(unsent);
-            while (!unsent.isEmpty()) {
-                for (SettingDifference refused : take(unsent)) {
-                    taken.remove(refused.setting());
-                    if (!refused.reason().isEmpty()) {
-                        base.put(refused.setting(), SettingsMerge.CONFLICT);
-                    }
-                }
-            }
-            for (String name : taken) {
-                base.put(name, theirs(name));
-                LOG.info("Merged a change that the former primary had not replicated: {}", name);
-            }
-            here = local.outline();
-        }
-
-        private boolean isOfRemovedAccount(String name) {
-            String account = SyncRecord.entry(StateKind.ACCOUNTS, SettingsReplica.ownerOf(name));
-            return local.table(name).kind().site() == StateKind.Site.MIRRORED && ours(account).equals(ABSENT)
-                    && !base(account).equals(ABSENT);
-        }
-
-        void push() throws IOException, ObjectStoreException {
-            Map<String, String> changes = new HashMap<>();
-            for (String name : names()) {
-                StateKind kind = local.table(name).kind();
-                var verdict = merge.push(kind, ours(name), theirs(name), base(name));
-                if (verdict.copy()) {
-                    queue.add(name);
-                    continue;
-                }
-                if (!verdict.base().equals(base(name))) {
-                    changes.put(name, verdict.base());
-                }
-                if (kind.site().isSetting() && !ours(name).equals(theirs(name))) {
-                    difference(name, verdict.base()).ifPresent(differences::add);
-                }
-            }
-            local.kinds().stream().filter(kind -> !isCompared(kind))
-                    .forEach(kind -> differences.add(new SettingDifference(kind + "*",
-                            "one site cannot read them; see spillway status at both, and check that they run the same release",
-                            true)));
-            there.retained().forEach(name -> differences.add(new SettingDifference(name,
-                    "the secondary keeps what it has received, because it has used this target; to lock it out, replace the credentials at the provider",
-                    false)));
-            here.features().stream().filter(feature -> !there.features().contains(feature)).sorted()
-                    .forEach(feature -> differences
-                            .add(new SettingDifference(CONFIGURATION + feature,
-                                    "set it in the secondary's configuration too", true)));
-            rebase(changes);
-            queue.sort(Comparator.comparingInt(name -> rank(name, ours(name), theirs(name))));
-            step();
-        }
-
-        private Optional<SettingDifference> difference(String name, String settled) {
-            if (ours(name).equals(SettingsMerge.UNREADABLE)) {
-                return Optional.of(SettingsReplica.damaged(name));
-            }
-            if (settled.equals(SettingsMerge.CONFLICT)) {
-                String id = SettingsReplica.idOf(name);
-                String what = Optional.ofNullable(local.table(name).read(site.namespace(), Set.of(id)).get(id))
-                        .flatMap(local.table(name)::describe).orElse("it");
-                return Optional.of(new SettingDifference(name,
-                        "both sites changed " + what + " while they were apart, so the former primary's change"
-                                + " is not in force; choose with: spillway site settings resolve",
-                        true));
-            }
-            return Optional.of(overridden(name,
-                    theirs(name).equals(ABSENT) ? "the secondary does without it" : "the secondary has its own"))
-                    .filter(_ -> !ours(name).equals(ABSENT));
-        }
-
-        private SettingDifference overridden(String name, String reason) {
-            return protects(name)
-                    ? new SettingDifference(name, reason + ", so a failover would end the primary's holds or pause",
-                            true)
-                    : new SettingDifference(name, reason, false);
-        }
-
-        /** Sends all that precedes the next pages of a module, and one batch of those. */
-        void step() throws IOException, ObjectStoreException {
-            boolean large = false;
-            while (!queue.isEmpty()) {
-                boolean module = local.table(queue.getFirst()).kind() == StateKind.FUNCTION_MODULES;
-                if (large && module) {
-                    unfinished = Optional.of(this);
-                    return;
-                }
-                large |= module;
-                for (SettingDifference refused : send(queue)) {
-                    if (refused.blocking()) {
-                        due = site.clock().instant().plus(RETRY);
-                        differences.add(refused);
-                    } else if (!refused.reason().isEmpty()) {
-                        differences.add(overridden(refused.setting(), refused.reason()));
-                    }
-                }
-            }
-            var report = new SettingsMessage.Report(there.ticket(), differences.stream()
-                    .sorted(Comparator.comparing(difference -> !difference.blocking())).limit(MAX_REPORTED).toList());
-            var _ = ask(report, Written.class);
-            local.keep(report);
-            unfinished = Optional.empty();
-        }
-
-        /**
-         * Orders changes so that an interrupted exchange fails closed. Revocations come first, and other removals after what replaces
-         * them. A new function precedes its module, and so refuses requests meanwhile; a new version follows it, and so causes no outage.
-         */
-        private int rank(String name, String from, String to) {
-            StateKind kind = local.table(name).kind();
-            int step = 2 * StateKind.values().length;
-            if (from.equals(ABSENT)) {
-                int phase = kind == StateKind.ACCESS_KEYS || kind == StateKind.ADMIN_KEYS
-                        ? 0
-                        : kind == StateKind.FUNCTION_MODULES ? 4 : 2;
-                return phase * step - kind.ordinal();
-            }
-            return (kind == StateKind.FUNCTION_MODULES || kind == StateKind.FUNCTIONS && !to.equals(ABSENT) ? 3 : 1)
-                    * step + kind.ordinal();
-        }
-
-        /** Sends the first of these entries, removes them from the list, and returns the refusals. */
-        private List<SettingDifference> send(List<String> names) throws IOException {
-            List<Value> values = local.fetch(batch(names)).values();
-            Written written = ask(new SettingsMessage.Write(there.ticket(), values, expected(values, this::theirs)),
-                    Written.class);
-            names.subList(0, values.size()).clear();
-            return written.refused();
-        }
-
-        /** The reverse of {@link #send}. */
-        private List<SettingDifference> take(List<String> names) throws IOException, ObjectStoreException {
-            List<Value> values = ask(new SettingsMessage.Fetch(batch(names)), Values.class).values();
-            names.subList(0, values.size()).clear();
-            return local.write(values, expected(values, this::ours)).refused();
-        }
-
-        private static List<String> batch(List<String> names) {
-            return names.stream().takeWhile(name -> name.startsWith(SettingsReplica.kindOf(names.getFirst())))
-                    .limit(BATCH).toList();
-        }
-
-        private static Map<String, String> expected(List<Value> values, UnaryOperator<String> digest) {
-            return values.stream().map(Value::name).collect(Collectors.toMap(name -> name, digest));
-        }
-
-        private void rebase(Map<String, String> changes) throws IOException {
-            for (var batch : changes.entrySet().stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
-                var _ = ask(new SettingsMessage.Rebase(there.ticket(),
-                        batch.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)),
-                        /* complete= */ false), Written.class);
-            }
         }
     }
 }

@@ -38,6 +38,9 @@ public interface StateTable {
      */
     void write(NamespaceName namespace, String id, Optional<String> value) throws IOException, ObjectStoreException;
 
+    /** Adds what the other site counted for itself below format level 25, before its entry is replaced. Idempotent. */
+    default void absorb(NamespaceName namespace, String id, String value) throws ObjectStoreException {}
+
     /** Whether the other site has no say in this entry. */
     default boolean isPinned(String id) {
         return false;

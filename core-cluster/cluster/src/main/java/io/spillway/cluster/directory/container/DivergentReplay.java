@@ -28,7 +28,7 @@ final class DivergentReplay {
         Optional<VersionId> version = Optional.of(change.version());
         return switch (change.kind()) {
             case SETTINGS -> configure(tx, change.settings().orElseThrow(), command.scope());
-            case LOCK -> lock(tx, change.head().orElseThrow(), change.version());
+            case LOCK -> lock(tx, change);
             case TAGS -> ObjectCommands.tag(tx, new ContainerCommand.TagObject(command.container(),
                     change.key().orElseThrow(), version, change.head().orElseThrow().tags()));
             case ATTRIBUTES -> {
@@ -64,12 +64,14 @@ final class DivergentReplay {
                 command.graces()));
     }
 
-    private static Outcome lock(Transaction tx, ObjectHead head, VersionId version) {
-        Optional<VersionRow> found = VersionTable.narrow(tx.file(), head.key(), version);
+    private static Outcome lock(Transaction tx, DivergentChange change) {
+        ObjectHead head = change.head().orElseThrow();
+        Optional<VersionRow> found = VersionTable.narrow(tx.file(), head.key(), change.version());
         if (found.isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchVersion());
         }
         VersionRow row = found.get();
+        change.stays().ifPresent(until -> Exemptions.extend(tx, row, until));
         VersionLock stronger = row.value().lock().strengthened(tx, head.lock());
         if (!stronger.terms().equals(row.value().lock().terms())) {
             enableLocking(tx, ObjectLock.Settings.PLAIN);

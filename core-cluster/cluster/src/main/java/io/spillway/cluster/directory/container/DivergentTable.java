@@ -1,6 +1,7 @@
 package io.spillway.cluster.directory.container;
 
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,9 +16,7 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
-import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.DivergentChange.Kind;
@@ -31,9 +30,6 @@ import io.spillway.cluster.directory.sqlite.Row;
 /** The metadata changes that a former primary rolled back when it rejoined. A file below level 24 has none. */
 final class DivergentTable {
     private static final String SELECT = "SELECT id, unmerged, value, crc FROM divergent ";
-    private static final Section.Settings UNCONFIGURED = new Section.Settings(Versioning.OFF, Optional.empty(),
-            Tags.NONE,
-            Optional.empty(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
     private record Subject(Kind kind, VersionId version) {}
 
@@ -70,13 +66,32 @@ final class DivergentTable {
             }
         }
         latest.forEach((subject, change) -> keep(tx, position, subject, change));
-        if (position == 0 && tx.header().lastChange > 0
-                && !latest.containsKey(new Subject(Kind.SETTINGS, VersionId.NULL))
-                && ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V25)) {
-            // A bucket that was never replicated has no change log.
-            Section.Settings settings = Sections.settings(tx.file(), tx.header());
-            if (!settings.equals(UNCONFIGURED)) {
-                store(tx, DivergentChange.ofNewBucket(nextId(tx), tx.instant(), settings));
+        if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V25)) {
+            keepExemptions(tx, position, changes);
+            if (position == 0 && !latest.containsKey(new Subject(Kind.SETTINGS, VersionId.NULL))) {
+                // A bucket that was never replicated has no change log. Without objects, nothing else would list it.
+                Section.Settings settings = Sections.settings(tx.file(), tx.header());
+                if (!settings.equals(DivergentChange.UNCONFIGURED) || changes.isEmpty()
+                        && Listings.slots(tx.file(), new byte[0], KeyRange.BEHIND_ALL, 1).isEmpty()) {
+                    store(tx, DivergentChange.ofNewBucket(nextId(tx), tx.instant(), settings));
+                }
+            }
+        }
+    }
+
+    /** An exemption is logged as {@code STORED}, and an undelete as the {@code PUT} of an old version. */
+    private static void keepExemptions(Transaction tx, long position, List<Change> changes) {
+        Set<VersionId> seen = new HashSet<>();
+        for (Change change : changes) {
+            if (change.kind() == Change.Kind.STORED || change.kind() == Change.Kind.PUT) {
+                change.slot().filter(slot -> seen.add(slot.version())).flatMap(slot -> rowOf(tx, slot))
+                        .ifPresent(row -> {
+                            Long stays = row.stays();
+                            if (stays != null && stays > tx.now() && row.value().stamp() <= position) {
+                                store(tx, DivergentChange.ofExemption(nextId(tx), position, change.time(),
+                                        row.version(), head(tx, row), Instant.ofEpochMilli(stays)));
+                            }
+                        });
             }
         }
     }
@@ -135,7 +150,7 @@ final class DivergentTable {
         return VersionTable.whole(tx.file(), row).head();
     }
 
-    /** Sets a version aside that the primary deleted before it learnt of its lock. Returns whether it did. */
+    /** Sets a version aside that the primary deleted before it learnt of its lock or exemption. Returns whether it did. */
     static boolean rescue(Transaction tx, VersionRow row) {
         List<DivergentChange> locks = exists(tx.file())
                 ? tx.file().all(SELECT + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.raw())
@@ -145,7 +160,7 @@ final class DivergentTable {
             lock = lock.strengthened(tx, change.head().orElseThrow().lock());
             delete(tx, change.id());
         }
-        if (!lock.holds(tx)) {
+        if (!lock.holds(tx) && locks.stream().allMatch(change -> change.stays().isEmpty())) {
             return false;
         }
         VersionRow locked = row.with(tx, row.value().locked(row.value().lock().strengthened(tx, lock.terms())));
@@ -158,7 +173,14 @@ final class DivergentTable {
             switch (command.scope()) {
                 case ALL -> delete(tx, id);
                 case LOCKS -> tx.file().one(SELECT + "WHERE id=?", DivergentTable::read, id)
-                        .ifPresent(change -> store(tx, change.merged()));
+                        .ifPresent(change -> {
+                            if (change.stays().isPresent()) {
+                                // It leaves nothing to decide.
+                                delete(tx, id);
+                            } else {
+                                store(tx, change.merged());
+                            }
+                        });
             }
         }
         return new Outcome.Done();

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import java.time.Instant;
 import java.util.Objects;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
@@ -25,6 +26,13 @@ final class Exemptions {
                 && ChangeTable.followers(tx.file()).stream()
                         .anyMatch(follower -> follower.name().equals(Section.SITE))) {
             tx.record(Change.Kind.STORED, row);
+        }
+    }
+
+    /** Merges a former primary's exemption: the later end wins. */
+    static void extend(Transaction tx, VersionRow row, Instant until) {
+        if (areReplicated(tx.file()) && until.toEpochMilli() > Objects.requireNonNullElse(row.stays(), 0L)) {
+            update(tx, row.staying(tx, until));
         }
     }
 
