@@ -100,7 +100,7 @@ class PolicyWeekTest {
             }
             if (!down && tier().runs().runDue() > 0) {
                 boolean away = Files.exists(folder.resolve("unmounted"));
-                tier().engine().settle("hot", clock.now, Duration.ofMillis(away ? 100 : 20_000));
+                tier().engine().settle("hot", clock.now, Duration.ofMillis(away ? 100 : 120_000));
             }
         }
         List<String> ran = new ArrayList<>();

@@ -126,9 +126,8 @@ class NodesComeAndGoIT {
             nodes.node(2).kill();
             long killed = System.nanoTime();
 
-            while (chunkFiles(nodes, 0) + chunkFiles(nodes, 1) < 80) {
-                Thread.sleep(Duration.ofSeconds(5));
-            }
+            Poll.awaitThat("the new copies", Duration.ofMinutes(15),
+                    () -> chunkFiles(nodes, 0) + chunkFiles(nodes, 1) >= 80);
 
             assertThat(Duration.ofNanos(System.nanoTime() - killed)).isGreaterThan(Duration.ofMinutes(9));
             readForty(nodes, "twice", bytes);
@@ -191,6 +190,7 @@ class NodesComeAndGoIT {
             String leaving = id(nodes, 2);
 
             nodes.spillway(0, "jobs", "pause", "repair");
+            // A job caches its order for less than this, however fast it runs.
             Thread.sleep(Duration.ofSeconds(2));
             nodes.spillway(0, "services", "decommission", leaving);
             Thread.sleep(Duration.ofSeconds(15));

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Event;
+import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.QueueConfiguration;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -155,8 +156,11 @@ class WorkOfManyGroupsIT {
         int moved = written.size();
         ask("target", "pace", "cold", "--budget", "3MB/month");
         write("over-budget");
-        // Nodes share their usage every two seconds.
-        Thread.sleep(Duration.ofSeconds(6));
+        Poll.awaitThat("the leaders to share their usage", TIMEOUT,
+                () -> ask("target", "list").findPath("restsUntil").isTextual());
+        catchUpWithTheRoot();
+        // A node caches the others' usage for one second, however fast it runs.
+        Thread.sleep(Duration.ofSeconds(1));
         ask("policy", "run", "archive", "--at", later());
         Poll.awaitThat("the budget to hold every leader", TIMEOUT, () -> IntStream.rangeClosed(1, GROUPS)
                 .allMatch(group -> ask("explain", "raw-" + group + "/over-budget0").toString().contains("budget of")));
@@ -185,8 +189,7 @@ class WorkOfManyGroupsIT {
 
     private void aRunOutlivesALeader() throws Exception {
         ask("function", "quota", "--run-time", "0s");
-        // Nodes outside the root learn of it within about a second.
-        Thread.sleep(Duration.ofSeconds(3));
+        catchUpWithTheRoot();
         write("second");
         Poll.awaitThat("the backlog of both buckets", TIMEOUT,
                 () -> ask("function", "dead-letters", "tagger").get("backlog").asInt() >= 2 * OBJECTS);
@@ -289,6 +292,15 @@ class WorkOfManyGroupsIT {
                     && members.stream().filter(member -> member.get("state").asText().equals("leader"))
                             .map(member -> member.get("node")).distinct().count() == GROUPS;
         });
+    }
+
+    /** A node applies all of the root's changes before it says that a bucket does not exist. */
+    private void catchUpWithTheRoot() throws IOException {
+        for (int node = 0; node <= STORAGE; node++) {
+            try (Bucket absent = nodes.bucket(node, "absent")) {
+                assertThat(catchThrowable(absent::keys)).isInstanceOf(NoSuchBucketException.class);
+            }
+        }
     }
 
     private void awaitEvents() throws IOException {

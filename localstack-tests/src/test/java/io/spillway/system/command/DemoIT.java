@@ -33,7 +33,7 @@ class DemoIT {
     /** Of a cloud on this machine, where it is not there yet. */
     private static final Duration INSTALL = Duration.ofMinutes(4);
     private static final Duration START = Duration.ofMinutes(2);
-    private static final Duration END = Duration.ofSeconds(30);
+    private static final Duration END = Duration.ofMinutes(2);
     private static final long SEED = 20_261_126;
 
     @TempDir

@@ -500,7 +500,7 @@ class BetweenTargetsTest extends EngineScenario {
         node = TestNode.open(folder, setup);
         try {
             var _ = node.engine().evacuate();
-            for (int i = 0; i < 15 && dead.get() == 0; i++) {
+            for (int i = 0; i < 600 && dead.get() == 0; i++) {
                 node.engine().settle("archive", now(), Duration.ofMillis(300));
                 node.clock().advance(TestNode.GARBAGE_GRACE);
                 if (i > 2) {

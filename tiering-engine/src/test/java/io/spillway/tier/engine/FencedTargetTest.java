@@ -35,6 +35,7 @@ class FencedTargetTest extends EngineScenario {
     void nothingMoreIsSentToATargetThatWasTakenOver(UUID owner) throws Exception {
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
         TargetOwnership.of(node.cloud()).takeOver(owner);
+        node.workUntilAlarm(now(), owner.toString());
         assertThat(node.engine().settle("archive", now(), A_WHILE)).isFalse();
         assertThat(remoteKeys()).isEmpty();
         assertThat(location()).isInstanceOf(Location.Local.class);
@@ -70,6 +71,7 @@ class FencedTargetTest extends EngineScenario {
         tier();
         remove(TargetOwnership.MARKER);
         remove(new CloudKey(remoteKeys().getFirst()));
+        node.workUntilAlarm(monthAhead(), TargetOwnership.MARKER.value());
         assertThat(node.engine().settle("archive", monthAhead(), A_WHILE)).isFalse();
         assertThat(location()).isInstanceOf(Location.Both.class);
         assertThat(node.engine().alarms())

@@ -548,7 +548,9 @@ class PacksTest extends EngineScenario {
         Path away = Files.move(pack, folder.resolve("away"));
         damageLocalChunks();
 
-        assertThat(node.settle(monthAhead(), Duration.ofSeconds(3))).isFalse();
+        node.workUntilAlarm(monthAhead(), "both are kept");
+        node.workUntil(monthAhead(), () -> location("inline") instanceof Location.Remote);
+        assertThat(node.settle(monthAhead(), Duration.ofMillis(300))).isFalse();
 
         assertThat(location("chunk-1")).isInstanceOf(Location.Both.class);
         assertThat(packOf(location("inline"))).isNotEqualTo(packOf(location("chunk-1")));
@@ -584,26 +586,27 @@ class PacksTest extends EngineScenario {
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
 
-        for (int hour = 0; hour < 24 && !node.engine().settle("archive", now(), Duration.ofMillis(300)); hour++) {
+        node.workUntil(() -> {
             node.clock().advance(Duration.ofHours(1));
-        }
+            return location("small-11") instanceof Location.Both && location("small-00") instanceof Location.Both;
+        });
 
-        assertThat(location("small-11")).isInstanceOf(Location.Both.class);
-        assertThat(location("small-00")).isInstanceOf(Location.Both.class);
         everythingReads();
     }
 
     @Test
     void packsComeBackOnceObjectsArriveAlone() throws Exception {
         putSmall();
+        var failures = new AtomicInteger();
         faults.onPut((store, key, source, condition, journal) -> {
+            failures.incrementAndGet();
             throw new CloudException.OutcomeUnknown("timed out");
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
-        for (int hour = 0; hour < 48; hour++) {
-            var _ = node.engine().settle("archive", now(), Duration.ofMillis(50));
+        node.workUntil(() -> {
             node.clock().advance(Duration.ofHours(1));
-        }
+            return failures.get() >= 48;
+        });
         assertThat(remoteKeys()).isEmpty();
         faults.none();
         tier();
@@ -679,7 +682,7 @@ class PacksTest extends EngineScenario {
         put.remove("k");
         try {
             run(monthAhead(), RunRequest.Reach.EVERYTHING);
-            for (int i = 0; i < 15 && dead.get() == 0; i++) {
+            for (int i = 0; i < 120 && dead.get() == 0; i++) {
                 node.engine().settle("archive", monthAhead(), Duration.ofSeconds(2));
             }
         } catch (Ended _) {

@@ -241,9 +241,8 @@ class PairOfTargetsTest extends EngineScenario {
             throw new CloudException.Unavailable("deep is away", Duration.ofSeconds(1));
         });
         run(1, "[cold, deep]");
-        for (int i = 0; i < 5; i++) {
-            node.settle(now(), Duration.ofMillis(300));
-        }
+        node.workUntil(() -> node.engine().alarms().stream()
+                .anyMatch(alarm -> alarm.subject().equals("target " + TestNode.PAIR)));
         assertThat(target()).as("still here").isEmpty();
         assertThat(node.engine().alarms()).anySatisfy(alarm -> {
             assertThat(alarm.subject()).isEqualTo("target " + TestNode.PAIR);
@@ -344,10 +343,7 @@ class PairOfTargetsTest extends EngineScenario {
             throw new Ended();
         });
         run(1, "[cold, deep]");
-        for (int i = 0; i < 50 && ended.get() == 0; i++) {
-            node.settle(now(), Duration.ofMillis(200));
-        }
-        assertThat(ended).hasPositiveValue();
+        node.workUntil(() -> ended.get() > 0);
         assertThat(keys(node.cloud(), ".pack")).as("the first copy").isNotEmpty();
         assertThat(keys(node.deep(), ".pack")).isEmpty();
         node.close();

@@ -271,6 +271,7 @@ class RemoteGarbageTest extends EngineScenario {
         damageLocalChunks();
         faults.onStat((store, ref) -> ref.key().value().endsWith(".pack") ? lying(store.stat(ref)) : store.stat(ref));
 
+        node.workUntilAlarm(monthAhead(), "both are kept");
         assertThat(node.engine().settle("archive", monthAhead(), A_WHILE)).isFalse();
 
         assertThat(location()).as("nothing is pointed away from either copy").isInstanceOf(Location.Both.class);

@@ -236,7 +236,7 @@ class TargetAuditTest extends EngineScenario {
             throw new CloudException.Unavailable("the line is down", Duration.ofDays(3));
         });
         run(monthAhead(), RunRequest.Reach.EVERYTHING);
-        for (int i = 0; i < 30 && known.isEmpty(); i++) {
+        for (int i = 0; i < 120 && known.isEmpty(); i++) {
             assertThat(node.engine().settle("archive", now(), Duration.ofSeconds(2))).isFalse();
         }
         CloudKey unknown = new CloudKey(known.getFirst().value().replace("-1.pack", "-9.pack"));

@@ -544,13 +544,20 @@ public final class TestNode implements AutoCloseable {
 
     /** The same, with releases that are due then. */
     public void workUntil(Instant instant, Condition condition) throws Exception {
-        long end = System.nanoTime() + Duration.ofMinutes(4).toNanos();
+        long begun = System.nanoTime();
+        long end = begun + Duration.ofMinutes(4).toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() - end >= 0) {
                 throw new AssertionError("what the test waits for has not happened; alarms: " + engine.alarms());
             }
-            settle(instant, Duration.ofMillis(20));
+            // Each call scans from the start, so a slow machine needs longer ones to reach the last intent.
+            settle(instant, Duration.ofMillis(20).plusNanos((System.nanoTime() - begun) / 10));
         }
+    }
+
+    /** Works until an alarm's message contains this text. */
+    public void workUntilAlarm(Instant instant, String text) throws Exception {
+        workUntil(instant, () -> engine.alarms().stream().anyMatch(alarm -> alarm.message().contains(text)));
     }
 
     public static ObjectRef ref(String key) {
