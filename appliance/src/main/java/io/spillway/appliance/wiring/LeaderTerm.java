@@ -17,6 +17,7 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.tier.journal.BucketEpochs;
 import io.spillway.tier.schedule.Leadership;
+import org.jspecify.annotations.Nullable;
 
 /** Lets tiering run on the leader only, under a new epoch for each term. */
 final class LeaderTerm implements Leadership {
@@ -28,7 +29,7 @@ final class LeaderTerm implements Leadership {
     private final DirectoryEngine directory;
     private final NodeId node;
     private long term;
-    private Epoch epoch;
+    private @Nullable Epoch epoch;
 
     /** Buckets that never moved share their group's tenure. One that moved may come from a leader with a higher epoch. */
     private record Tenure(int group, long term, Optional<ContainerRef> moved, long moves) {}
@@ -38,7 +39,8 @@ final class LeaderTerm implements Leadership {
         this.directory = directory;
         this.node = node;
         this.term = directory.term();
-        this.epoch = new Epoch(directory.drawTerm(), node);
+        // Other nodes draw on first use, so that an election or a slow leader does not end their start.
+        this.epoch = directory.leads() ? new Epoch(directory.drawTerm(), node) : null;
     }
 
     @Override
@@ -49,7 +51,7 @@ final class LeaderTerm implements Leadership {
     @Override
     public synchronized Epoch epoch() {
         long now = directory.term();
-        if (now != term) {
+        if (epoch == null || now != term) {
             try {
                 epoch = new Epoch(directory.drawTerm(), node);
                 term = now;

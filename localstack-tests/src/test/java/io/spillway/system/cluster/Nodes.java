@@ -67,8 +67,13 @@ public final class Nodes implements AutoCloseable {
     static Nodes start(Path folder, int count, IntFunction<String[]> starters, String... settings)
             throws IOException, InterruptedException {
         Nodes nodes = new Nodes(folder, starters, settings);
-        for (int i = 0; i < count; i++) {
-            nodes.add();
+        try {
+            for (int i = 0; i < count; i++) {
+                nodes.add();
+            }
+        } catch (IOException | InterruptedException | AssertionError e) {
+            nodes.close();
+            throw e;
         }
         return nodes;
     }
