@@ -145,12 +145,17 @@ class SharedTargetIT {
             try (Bucket there = bucket(b, first)) {
                 assertThat(wrong(there, objects)).isEmpty();
             }
-            assertThat(ask(first, "site", "drill").get("ready").asBoolean()).isTrue();
             ask(second, "target", "list");
             ask(second, "target", "probe", "cold");
             assertThat(CommandProcess.within("target", "audit", "cold", "--data", second.data()).err())
                     .contains("audit it there");
             assertThat(gate.denied()).as("nothing there needs to write").isEmpty();
+            CommandProcess drill = CommandProcess.within("site", "drill", "--json", "--data", first.data());
+            assertThat(drill.code()).as("%s", drill).isEqualTo(4);
+            JsonNode report = new ObjectMapper().readTree(drill.out());
+            assertThat(report.at("/buckets/0/read").asInt()).isEqualTo(5);
+            assertThat(report.get("problems")).singleElement().asString().contains("could not tier to target cold",
+                    "permission to put");
 
             ask(second, "site", "promote", "--yes");
             assertThat(CommandProcess.within("target", "take-over", "cold", "--yes", "--data", second.data()).err())
