@@ -92,13 +92,14 @@
     <lint>all,-serial,-processing,-classfile</lint>
     <!-- Keeps JDK 25 quiet: SQLite, Netty and zstd load native code, protobuf still uses Unsafe. -->
     <jvm.quiet>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.quiet>
-    <!-- Tests are short: the second compiler costs them a quarter of their CPU time and never pays it back. -->
-    <surefire.jvm>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.jvm>
+    <!-- Tests are short: the second compiler costs them a quarter of their CPU time and never pays it back.
+         With the default sizes, loading and compiling classes sets off full collections. -->
+    <surefire.jvm>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:MetaspaceSize=256m</surefire.jvm>
     <!-- Where tests put their folders; mvnw names one in memory. -->
     <tests.folder>${java.io.tmpdir}</tests.folder>
     <!-- Otherwise a node in the tests' own process unpacks the native libraries into a folder that goes with one test. -->
     <tests.folders>-Djava.io.tmpdir=${tests.folder} -DZstdTempFolder=${tests.folder} -Dio.netty.native.workdir=${tests.folder} -Dorg.sqlite.tmpdir=${tests.folder} -Dorg.apache.ratis.thirdparty.io.netty.native.workdir=${tests.folder}</tests.folders>
-    <!-- True where tests mostly wait: Ratis takes a second to close a log. Then four test classes run at once. -->
+    <!-- True where tests mostly wait. Then four test classes run at once. -->
     <tests.wait>false</tests.wait>
     <!-- Tests provoke errors, and what is logged of them goes to target/*-reports/CLASS-output.txt. -->
     <tests.quiet>true</tests.quiet>
@@ -109,8 +110,6 @@
     <javac.on-warning>-Werror</javac.on-warning>
     <!-- Every warning fails the build, except these, which are a matter of taste. -->
     <error-prone.warnings>-Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:EnumOrdinal:OFF -Xep:LongDoubleConversion:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF</error-prone.warnings>
-    <!-- The test classes that Error Prone reads, as A|B; .ci/run names the new ones. All would take two minutes of each build. -->
-    <error-prone.tests>none</error-prone.tests>
   </properties>
 
   <dependencyManagement>
@@ -445,6 +444,23 @@
                     </compilerArgs>
                   </configuration>
                 </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Error Prone on the test classes of -Derror-prone.tests=A|B; .ci/run names the new ones. All would take two minutes of each build. -->
+      <id>test-checks</id>
+      <activation><property><name>error-prone.tests</name></property></activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
                 <execution>
                   <id>default-testCompile</id>
                   <configuration>

@@ -80,7 +80,8 @@
             <spillway.screenshots>${spillway.screenshots}</spillway.screenshots>
           </systemPropertyVariables>
           <properties>
-            <!-- Each test has an appliance, or a bucket, of its own, and much of it is waiting. -->
+            <!-- Each test has an appliance, or a bucket, of its own, and much of it is waiting.
+                 The longest classes have @Order(1), so that none of them runs alone at the end. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
@@ -88,6 +89,7 @@
               junit.jupiter.execution.parallel.config.strategy = fixed
               junit.jupiter.execution.parallel.config.fixed.parallelism = 3
               junit.jupiter.execution.parallel.config.fixed.max-pool-size = 3
+              junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
             </configurationParameters>
           </properties>
         </configuration>

@@ -39,6 +39,8 @@ public final class PackagedAppliance {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // Servers of most tests are over before the second compiler has begun to pay.
         command.add("-XX:TieredStopAtLevel=1");
+        // With the default sizes, loading and compiling classes sets off full collections.
+        command.addAll(List.of("-XX:ReservedCodeCacheSize=240m", "-XX:MetaspaceSize=128m"));
         command.addAll(jvmOptions);
         if (cache == Cache.STARTUP) {
             // The JVM ignores a cache that was trained with other module options.

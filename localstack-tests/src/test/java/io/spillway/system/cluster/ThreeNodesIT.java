@@ -22,6 +22,7 @@ import io.spillway.system.crash.Rounds;
 import io.spillway.system.disk.LoopDisk;
 import io.spillway.system.ledger.AcknowledgedWrites;
 import io.spillway.system.ledger.Writers;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What three nodes promise: no acknowledged write is lost, and one of them may fail at any time. */
+@Order(1)
 class ThreeNodesIT {
     private static final String BUCKET = "together";
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Order(1)
 class ServeIT {
     private static final Pattern ONE_LINE = Pattern.compile("spillway: [^\n]+\n");
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 /** From an empty appliance to the first move, in the browser alone. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(1)
 class FirstMovePagesIT {
 
     private static final String ODD_FOLDER = "it's \"a\": #1 && <b>/";

@@ -48,6 +48,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * one back. Then each page is looked at in both themes and two widths. {@code -Dspillway.screenshots=DIR} keeps the pictures.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(1)
 class PagesIT {
     private static final String HOSTILE = "<img src=x onerror=alert(1)>.mov";
     private static final Map<String, String> PAGES = Map.ofEntries(Map.entry("overview", "/"),

@@ -307,7 +307,8 @@ final class ReleaseProgram {
     }
 
     private byte[] execute(String words, String... arguments) throws Exception {
-        List<String> command = PackagedAppliance.command(lib, PackagedAppliance.Cache.COMMANDS,
+        List<String> command = PackagedAppliance.command(lib,
+                words.equals("restore") ? PackagedAppliance.Cache.STARTUP : PackagedAppliance.Cache.COMMANDS,
                 List.of("-XX:+UseSerialGC"));
         command.addAll(List.of(words.split(" ", -1)));
         command.addAll(List.of(arguments));

@@ -13,6 +13,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.command.CommandProcess;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What a release stored opens whole in this build. */
+@Order(1)
 class ReleasedDataIT {
     @TempDir
     Path folder;

@@ -8,25 +8,26 @@ import java.util.List;
 import java.util.Set;
 
 import io.spillway.system.appliance.PackagedAppliance;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A program written against a release keeps working. */
+@Order(1)
 class ReleasedInterfaceIT {
     /** The field is there, and null: see docs/upgrade.md. */
     private static final String NO_LONGER_COMPUTED = "explain plain/sliced .placement.metachunks[].remote.sha256 string";
 
-    @ParameterizedTest
-    @EnumSource(Release.class)
-    void noCommandFlagSettingMetricRouteOrFieldIsGone(Release release) throws Exception {
-        assertThat(missing(release, "interface.txt", PublicInterface.of(Path.of("..").toAbsolutePath().normalize())))
-                .as("gone since %s; keep an alias", release).isEmpty();
+    @Test
+    void noCommandFlagSettingMetricRouteOrFieldIsGone() throws Exception {
+        Set<String> today = PublicInterface.of(Path.of("..").toAbsolutePath().normalize());
+        assertThat(Release.values()).allSatisfy(release -> assertThat(missing(release, "interface.txt", today))
+                .as("gone since %s; keep an alias", release).isEmpty());
     }
 
     @Test

@@ -33,6 +33,7 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** How {@code target add} reaches a service: credentials that renew, the region, a proxy and a private CA. */
+@Order(1)
 final class TargetAccessIT {
     private static final char[] STORE_PASSWORD = "changeit".toCharArray();
     private static final S3Access ACCESS = S3Access.withKeys(() -> new S3Credentials("id", "secret", Optional.empty()));

@@ -26,6 +26,7 @@ import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -44,6 +45,7 @@ import static io.spillway.system.transfer.Operator.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Folders in and out of one appliance, which runs in the C locale as it does under systemd. */
+@Order(1)
 class FolderImportIT {
     private static final String LISTING = "find . -mindepth 1 ! -type p -printf '%p %y %m %U %G %T@ %l\\n' | LC_ALL=C sort";
 
