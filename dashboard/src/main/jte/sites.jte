@@ -107,7 +107,7 @@
         </table>
       @endif
       @if(sites.isWriting())
-        <button data-dialog="credentials">${sites.settings().sharesCredentials() ? "Withhold" : "Share"} target credentials</button>
+        <p><button data-dialog="credentials">${sites.settings().sharesCredentials() ? "Withhold" : "Share"} target credentials</button></p>
       @endif
     </section>
     @template.part.operatorDialog(visit = visit, id = "credentials", title = "Target credentials", action = "/sites/credentials", label = sites.settings().sharesCredentials() ? "Withhold them" : "Share them", content = @`

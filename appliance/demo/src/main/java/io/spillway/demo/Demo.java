@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 import io.spillway.appliance.command.SpillwayCommand;
 import io.spillway.demo.ApplianceChild.Launch;
@@ -103,6 +104,11 @@ public final class Demo implements Callable<Integer> {
         Path source = from.or(() -> home).map(path -> path.toAbsolutePath().normalize())
                 .orElseThrow(() -> new DemoException("no folder to take files from: name one with --from"));
         if (from.isPresent() && sites == 2 && Files.isDirectory(source)) {
+            try (Stream<Path> entries = Files.list(source)) {
+                if (entries.findAny().isEmpty()) {
+                    throw new DemoException(source + " is empty; name another folder with --from");
+                }
+            }
             tourOfDisasters(source.toRealPath());
             return;
         }

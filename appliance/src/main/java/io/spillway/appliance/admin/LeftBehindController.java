@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 import io.micronaut.core.annotation.Nullable;
+import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
@@ -86,6 +88,10 @@ public class LeftBehindController {
     @Post("/drop")
     @Needs(Role.OPERATOR)
     LeftBehindAnswer.Decided drop(@Body Chosen chosen) throws TierException {
+        if (chosen.as() != null) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "\"as\" applies to take only; select an object with \"key\"");
+        }
         return decide(chosen, left -> left.drop(wanted(chosen), place(chosen.from())), DivergentChanges::drop);
     }
 

@@ -1,6 +1,7 @@
 package io.spillway.appliance.admin;
 
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 
 import io.micronaut.http.HttpStatus;
@@ -61,7 +62,7 @@ public class SiteSettingsController {
             case "primary" -> SettingsSync.Side.PRIMARY;
             case "secondary" -> SettingsSync.Side.SECONDARY;
             default -> throw new IllegalArgumentException("keep is \"" + side + "\"; write primary or secondary");
-        }, resolution.keep());
+        }, Objects.requireNonNullElse(resolution.keep(), ""));
         return after(pair -> pair.resolve(setting, keep));
     }
 

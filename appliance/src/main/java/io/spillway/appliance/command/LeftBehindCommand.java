@@ -141,7 +141,8 @@ final class LeftBehindCommand {
     int drop(@Mixin Chosen chosen, @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = chosen.query();
-        confirmation.require("No site has another copy of these objects. They cannot be brought back.");
+        confirmation.require("No site has another copy of these " + (chosen.settings ? "settings" : "objects")
+                + ". They cannot be brought back.");
         return decide(SiteCalls::dropLeftBehind, query, "dropped", appliance, answer);
     }
 

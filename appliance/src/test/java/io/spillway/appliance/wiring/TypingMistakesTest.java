@@ -102,7 +102,7 @@ class TypingMistakesTest {
             POST /v1/jobs/repair                | {'bytesPerSecond':0.7}                      | must be a whole number
             POST /v1/cluster/moves              | {'bucket':'films','group':4294967297}       | must be a whole number
             POST /v1/cluster/moves              | {'bucket':'films','group':1e999999999}      | must be a whole number
-            POST /v1/buckets/films/quota        | {'bytes':null}                              | 'bytes' must be
+            POST /v1/site/left-behind/drop      | {'bucket':'films','as':'a'}                 | 'as' applies to take only
             DELETE /v1/targets/cold?lost=ture   | ``                                          | must be true or false
             DELETE /v1/functions/f?account=     | ``                                          | 'account' is empty
             GET /v1/expired/films?prefix=a&prefix= | ``                                       | 'prefix' is given twice
@@ -142,5 +142,12 @@ class TypingMistakesTest {
         return HTTP.send(HttpRequest.newBuilder(appliance.admin().resolve(words[1]))
                 .header("Content-Type", "application/json").header("Authorization", "Bearer " + token)
                 .method(words[0], BodyPublishers.ofString(body.replace('\'', '"'))).build(), BodyHandlers.ofString());
+    }
+
+    @Test
+    void whatReleasedProgramsSendForNoChoiceIsAccepted() throws Exception {
+        assertThat(send("POST /v1/buckets/films/quota", "{'bytes':1000000,'objects':null}").statusCode())
+                .isEqualTo(200);
+        assertThat(send("POST /v1/expired/films/restore", "{'prefix':''}").statusCode()).isEqualTo(200);
     }
 }

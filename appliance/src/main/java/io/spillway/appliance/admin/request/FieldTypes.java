@@ -26,7 +26,9 @@ final class FieldTypes {
                 throw new Mistake(field, "must be an object");
             }
             for (Map.Entry<?, ?> entry : entries.entrySet()) {
-                check(String.valueOf(entry.getKey()), entry.getValue(), declared.getTypeParameters()[1]);
+                if (entry.getValue() != null) {
+                    check(String.valueOf(entry.getKey()), entry.getValue(), declared.getTypeParameters()[1]);
+                }
             }
         } else if (type == Boolean.class && !String.valueOf(value).matches("(?i)true|false|yes|no|1|0|")) {
             throw new Mistake(field, "must be true or false");

@@ -28,6 +28,7 @@ record RouteRules(String method, String path) {
 
     /** Fields of strict routes in which the empty text has a meaning of its own. */
     private static final Map<String, Set<String>> MAY_BE_EMPTY = Map.of(
+            "expired/*/restore", Set.of("prefix"),
             "functions", Set.of("module", "on", "filter", "role", "hosts", "memory", "timeout", "maxOutput"),
             "placement/download", Set.of("host"),
             "policy-plans/*/apply", Set.of("text"),
