@@ -15,6 +15,7 @@ import io.spillway.appliance.node.AdoptedVolumes;
 import io.spillway.appliance.node.NativeLibraries;
 import io.spillway.appliance.node.NodeFolders;
 import io.spillway.appliance.node.StartException;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.datadirectory.DataDirectory;
@@ -77,6 +78,9 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
         if (!keepsNodes) {
             lines.add(
                     "Object versions and parts that are unreadable until other volumes return: " + survey.unreadable());
+            survey.targets().forEach(target -> lines.add("Target to take over afterwards: "
+                    + NamespaceName.local(target)
+                    + (NamespaceName.of(target).isDefault() ? "" : " --namespace " + NamespaceName.of(target))));
         }
         if (survey.damagedBuckets() > 0) {
             lines.add("Buckets with corrupt metadata, which only another survivor or a restore can bring back: "

@@ -122,6 +122,7 @@ class LostClusterIT {
         try (Bucket bucket = nodes.bucket(0, "data")) {
             bucket.put("last", new byte[10]);
         }
+        nodes.spillway(0, "target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold").toString());
         nodes.node(0).kill();
         assertThat(CommandProcess.run("cluster", "recover", "--yes", "--data", data).err())
                 .contains("other members are running");
@@ -145,7 +146,8 @@ class LostClusterIT {
 
         CommandProcess asked = CommandProcess.run("cluster", "recover", "--data", data);
         assertThat(asked.code()).isOne();
-        assertThat(asked.out()).contains("other volumes return: " + OBJECTS, id(1).toString(), id(2).toString());
+        assertThat(asked.out()).contains("other volumes return: " + OBJECTS, "take over afterwards: cold",
+                id(1).toString(), id(2).toString());
         assertThat(CommandProcess.run("cluster", "recover", "--yes", "--data", data)).matches(run -> run.code() == 0);
         ApplianceProcess survivor = start(nodes.launch(0).with(peers()));
         try (Bucket bucket = nodes.bucket(0, "data")) {
@@ -153,6 +155,8 @@ class LostClusterIT {
             bucket.createAnother("new");
             assertThatThrownBy(() -> bucket.put("new", new byte[10])).hasMessageContaining("needs 2 writable volumes");
         }
+        Poll.awaitThat("the unreadable objects to be listed", TIMEOUT,
+                () -> CommandProcess.within("lost", "--data", data).code() == 4);
         assertThatThrownBy(() -> nodes.restart(1)).hasMessageContaining("the cluster was recovered");
 
         start(machine(1, "second", 1).joining(nodes.invitation("invite")));

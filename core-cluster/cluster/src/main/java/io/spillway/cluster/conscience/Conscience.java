@@ -52,6 +52,7 @@ public final class Conscience {
     private final NodeFacts self;
     private final Scoring scoring;
     private volatile Set<VolumeId> lost;
+    private volatile boolean recovered;
     private volatile Map<VolumeId, VolumeRecord> volumes;
     /** All of them, this one among them; none while this node is alone. */
     private volatile Map<NodeId, OtherNode> nodes = Map.of();
@@ -142,9 +143,9 @@ public final class Conscience {
         return Optional.ofNullable(marks.get(id.toString()));
     }
 
-    /** Whether this node is alone with one volume, and misses no other. */
+    /** Whether this node is alone with one volume, and misses no other. A recovered cluster's survivor may. */
     public boolean hasOneVolume() {
-        return nodes() == 1 && volumes.size() == 1 && self.absent().isEmpty();
+        return nodes() == 1 && volumes.size() == 1 && self.absent().isEmpty() && (nodes.isEmpty() || !recovered);
     }
 
     /** How many nodes there are, also those that are away. */
@@ -266,6 +267,7 @@ public final class Conscience {
     /** Sets the volumes that the last restore did not find. */
     public void restoredWithout(Set<VolumeId> missing) {
         lost = Set.copyOf(missing);
+        recovered = true;
     }
 
     private boolean wentBeforeRestore(VolumeId id) {

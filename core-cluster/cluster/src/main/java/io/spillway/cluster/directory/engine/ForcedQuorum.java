@@ -24,6 +24,7 @@ import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.SealedSite;
+import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
@@ -57,7 +58,8 @@ public final class ForcedQuorum {
      * @param damagedBuckets whose files cannot be read
      * @param paired whether there is a second site
      */
-    public record Survey(Instant lastChange, long unreadable, int damagedBuckets, boolean paired) {}
+    public record Survey(Instant lastChange, long unreadable, int damagedBuckets, boolean paired,
+            List<String> targets) {}
 
     public List<Peer> members() throws IOException {
         return ReplicatedLog.members(raft);
@@ -80,7 +82,8 @@ public final class ForcedQuorum {
                 }
             }
             return new Survey(Instant.ofEpochMilli(time.get()), unreadable, damaged,
-                    !files.namespace().sites().isEmpty());
+                    !files.namespace().sites().isEmpty(),
+                    files.namespace().targets().stream().map(SealedTarget::name).toList());
         }
     }
 
