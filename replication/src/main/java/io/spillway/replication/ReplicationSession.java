@@ -303,7 +303,7 @@ final class ReplicationSession implements AutoCloseable {
                 }
                 case Message.Places places -> receiver.take(places);
                 case Message.TargetKeys(String keys) -> {
-                    members.targets().takeKeys(keys, receiver.sharedAccounts());
+                    members.targets().takeKeys(keys, receiver.followingAccounts(List.of()));
                     yield new Message.Here(0);
                 }
                 case Message.Compare(ContainerRef container, var check) -> receiver.compare(container, check);
@@ -341,7 +341,7 @@ final class ReplicationSession implements AutoCloseable {
         accountsAsOf = accounts.as();
         replicator.chosen().keepOwn();
         if (accounts.targetKeys().isPresent()) {
-            members.targets().takeKeys(accounts.targetKeys().get(), receiver.sharedAccounts());
+            members.targets().takeKeys(accounts.targetKeys().get(), receiver.followingAccounts(List.of()));
         }
         sites.change(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
                 ? same
@@ -456,6 +456,16 @@ final class ReplicationSession implements AutoCloseable {
 
     SettingsStatus lastSettings() {
         return new SettingsStatus(settings.hasConsent(), settings.differences(), claims.notes());
+    }
+
+    boolean follows(AccountName account) throws IOException {
+        return roles.site().role() == Role.FOLLOWS && receiver.followingAccounts(List.of()).test(account);
+    }
+
+    void sendKeys() throws IOException {
+        if (roles.site().role() != Role.FOLLOWS) {
+            changeSettings((_, _) -> replicator.sendKeys());
+        }
     }
 
     interface SettingsChange {

@@ -393,6 +393,16 @@ public final class SitePair implements AutoCloseable {
         conversation().changeSettings((settings, peer) -> settings.consent(peer, share));
     }
 
+    /** Whether this is the secondary, and the primary decides over the account's encryption keys. */
+    public boolean follows(AccountName account) throws IOException {
+        return conversation().follows(account);
+    }
+
+    /** Returns once the secondary has this site's encryption keys, and has destroyed the shredded ones. */
+    public void sendKeys() throws IOException {
+        conversation().sendKeys();
+    }
+
     /** Ends a difference between the sites' settings. */
     public void resolve(String setting, SettingsSync.Side keep) throws IOException {
         conversation().changeSettings((settings, peer) -> settings.resolve(peer, setting, keep));

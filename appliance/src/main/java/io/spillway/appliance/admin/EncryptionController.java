@@ -3,6 +3,7 @@ package io.spillway.appliance.admin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.http.annotation.Body;
@@ -16,7 +17,11 @@ import io.spillway.admin.RecoveryAnswer.MasterKeyAnswer;
 import io.spillway.admin.RecoveryAnswer.ShredAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.replication.SitePair;
+import io.spillway.replication.SitePairs;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.keys.AccountKeys;
@@ -36,9 +41,11 @@ public class EncryptionController {
     private final TargetAdministration targets;
     private final BackupScheduler backups;
     private final AdminServer.Facts facts;
+    private final Optional<SitePairs> pairs;
 
     EncryptionController(AccountKeys keys, KeyRotation changes, TargetAdministration targets, BackupScheduler backups,
-            AdminServer.Facts facts) {
+            AdminServer.Facts facts, Optional<SitePairs> pairs) {
+        this.pairs = pairs;
         this.targets = targets;
         this.backups = backups;
         this.facts = facts;
@@ -95,7 +102,20 @@ public class EncryptionController {
     @Post("/accounts/{name}/shreds")
     @Needs(Role.OPERATOR)
     ShredAnswer shred(String name) throws IOException, TierException, ObjectStoreException {
-        List<String> left = changes.shred(RequestNamespace.account(name)).left();
+        AccountName account = RequestNamespace.account(name);
+        Optional<SitePair> pair = pairs.flatMap(all -> all.find(NamespaceName.of(account.value())));
+        Optional<String> peer = pair.flatMap(SitePair::site).map(site -> "site " + site.name());
+        if (peer.isPresent() && pair.orElseThrow().follows(account)) {
+            throw new TierException("nothing was destroyed: " + peer.get() + " is the primary; run this there");
+        }
+        List<String> left = new ArrayList<>(changes.shred(account).left());
+        if (peer.isPresent()) {
+            try {
+                pair.orElseThrow().sendKeys();
+            } catch (IOException e) {
+                left.add(peer.get() + " may still have the key: " + e.getMessage());
+            }
+        }
         // The backups of its buckets went with the key. Where none begins now, the daily one follows.
         List<String> _ = backUpEverywhere();
         return new ShredAnswer(name, left, targets.list().stream().map(target -> target.record().name())

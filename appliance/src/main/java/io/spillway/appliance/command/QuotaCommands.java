@@ -116,7 +116,7 @@ final class QuotaCommands {
             return (shredded.left().isEmpty()
                     ? key + ", here and in every target\n"
                     : key + " here\n" + shredded.left().stream().map(Paragraph::of).reduce("", String::concat)
-                            + "the next backup to it removes that copy\n")
+                            + "a target loses its copy at its next backup, and a site when it reconnects\n")
                     + Paragraph.of("What it has on the disks here stays readable" + (shredded.plain().isEmpty()
                             ? ""
                             : ", and so does what it has in targets without encryption: "

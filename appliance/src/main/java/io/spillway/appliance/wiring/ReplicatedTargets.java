@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.location.RemoteChunks;
@@ -60,8 +61,23 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
     }
 
     @Override
-    public void takeKeys(String keys, Set<AccountName> shared) throws IOException {
+    public void takeKeys(String keys, Predicate<AccountName> shared) throws IOException {
         accountKeys.takeOver(namespace, keys, shared);
+    }
+
+    @Override
+    public void supersedeKeys() throws IOException {
+        accountKeys.supersede(namespace);
+    }
+
+    @Override
+    public Set<String> destroyedKeys() {
+        return accountKeys.destroyed();
+    }
+
+    @Override
+    public void completeShreds(Set<String> ids) throws IOException {
+        accountKeys.completeShreds(namespace, ids);
     }
 
     @Override

@@ -9,11 +9,15 @@ import java.util.List;
 
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Settings at two sites, as an operator meets them. */
 class SiteSettingsIT extends SiteScenario {
@@ -113,5 +117,42 @@ class SiteSettingsIT extends SiteScenario {
         a.cli.done("site promote --yes");
         a.cli.done("site remove --yes");
         assertThat(a.cli.refused("policy run cleanup")).contains("paused");
+    }
+
+    @Test
+    void aShredThatTheSecondaryMissedIsCompletedAndSparesWhatItWroteSince() throws Exception {
+        Site a = start("a");
+        Site b = start("b");
+        AwsCredentialsProvider key = a.newKey("lab");
+        put(a.s3(key), "files", "plain", "text");
+        putEncrypted(a.s3(key), "before");
+        a.pair(b, "*");
+        b.process.close();
+        CommandProcess shred = a.cli.run("account shred lab --yes");
+        a.process.close();
+
+        Site promoted = start("b");
+        promoted.cli.done("site promote --lost --yes");
+        putEncrypted(promoted.s3(key), "after");
+        Site former = start("a");
+        former.cli.done("site move", promoted.process.s3());
+        promoted.sync();
+
+        assertThatThrownBy(() -> get(promoted.s3(key), "files", "before")).hasMessageContaining("destroyed");
+        assertThat(former.cli.refused("account shred lab --yes")).contains("is the primary");
+        promoted.cli.done("site drill");
+        former.cli.done("site fail-back --yes");
+        assertThat(get(former.s3(key), "files", "after")).isEqualTo("text");
+        assertThat(shred.code()).isEqualTo(4);
+        assertThat(shred.out()).contains("site b");
+
+        former.sync();
+        former.cli.done("account shred lab --yes");
+        assertThatThrownBy(() -> get(promoted.s3(key), "files", "after")).hasMessageContaining("destroyed");
+    }
+
+    private static void putEncrypted(S3Client s3, String key) {
+        s3.putObject(request -> request.bucket("files").key(key).serverSideEncryption("AES256"),
+                RequestBody.fromString("text"));
     }
 }

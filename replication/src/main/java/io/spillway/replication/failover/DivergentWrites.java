@@ -393,7 +393,7 @@ public final class DivergentWrites {
             this.left = left;
             Message.LeftPiece first = next();
             if (first.keys().isPresent()) {
-                members.targets().takeKeys(first.keys().get(), Set.of());
+                members.targets().takeKeys(first.keys().get(), _ -> false);
             }
             this.head = first.head();
             this.piece = ByteBuffer.wrap(first.bytes());

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
@@ -96,7 +97,7 @@ public final class FailoverDrill {
         long bytes = 0;
         try {
             Standing standing = stream.standing(container.ref());
-            if (!standing.whole()) {
+            if (!standing.whole() && !stream.isWriting(container.ref())) {
                 problems.add("it is not fully replicated, and would be read-only");
             }
             if (standing.late() > 0) {
@@ -124,6 +125,10 @@ public final class FailoverDrill {
 
     /** Each block is compared with its checksum. Answers how much was read. */
     private long read(ContainerName container, ObjectVersion version, List<String> problems) {
+        if (Envelope.of(version.head().attributes()).flatMap(Envelope::builtInKeyId)
+                .filter(members.targets().destroyedKeys()::contains).isPresent()) {
+            return 0;
+        }
         RequestContext context = new RequestContext(new Principal.SystemPrincipal("drill"), "drill", Instant.MAX);
         long length = Math.min(version.head().size(), MOST_BYTES);
         try (ObjectContent content = members.reader().get(context,
@@ -137,8 +142,8 @@ public final class FailoverDrill {
                 }
             }
             return length;
-        } catch (ObjectStoreException.NoSuchVersion _) {
-            // It was deleted meanwhile.
+        } catch (ObjectStoreException.NoSuchVersion | ObjectStoreException.Shredded _) {
+            // It was deleted meanwhile, or destroyed on purpose.
             return 0;
         } catch (ObjectStoreException | IOException e) {
             problems.add(version.key() + " cannot be read: " + e.getMessage());

@@ -457,6 +457,7 @@ public final class SiteRoles {
         } else if (otherTalks && !otherFollows) {
             throw new IOException("the other site answers; without --lost, a planned failover loses no data");
         } else {
+            members.targets().supersedeKeys();
             takeOver(next);
         }
     }

@@ -35,11 +35,13 @@ public sealed interface SettingsMessage {
      * @param baseEpoch in which the site last received settings; 0 for never
      * @param led whether it has been the primary since
      * @param retained credentials that it received, and keeps although the consent has ended
+    * @param shredded the IDs of the encryption keys that it has destroyed
      */
     record Outline(long ticket, Set<String> kinds, Map<String, String> digests, Map<String, String> base,
             long baseEpoch,
             boolean led,
-            Set<String> pinned, Set<String> features, List<String> retained) implements SettingsMessage {}
+            Set<String> pinned, Set<String> features, List<String> retained,
+            Set<String> shredded) implements SettingsMessage {}
 
     /** Asks for the {@link Values} of entries of one kind; the answer may cover only the first of them. */
     record Fetch(List<String> names) implements SettingsMessage {}

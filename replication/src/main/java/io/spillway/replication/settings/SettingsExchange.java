@@ -63,6 +63,7 @@ final class SettingsExchange {
         merge = new SettingsMerge(site.self(), peer.id());
         local.record().flag(SettingsReplica.LED, true);
         there = ask(new SettingsMessage.Read(epoch, peer.name(), local.hasConsent()), Outline.class);
+        site.targets().completeShreds(there.shredded());
         here = local.outline();
         base = new HashMap<>(here.baseEpoch() > there.baseEpoch() ? here.base() : there.base());
         if (there.led()) {

@@ -201,7 +201,8 @@ public final class SettingsReplica {
                 site.settings().features(),
                 received().stream()
                         .filter(name -> table(name).kind().site() == StateKind.Site.WITH_CONSENT && !hasConsent())
-                        .toList());
+                        .toList(),
+                site.targets().destroyedKeys());
     }
 
     private Map<String, String> digests(String kind) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
@@ -48,7 +49,7 @@ public interface LocalTargets {
         }
 
         @Override
-        public void takeKeys(String keys, Set<AccountName> shared) {
+        public void takeKeys(String keys, Predicate<AccountName> shared) {
             // Nothing is encrypted with them here.
         }
     };
@@ -87,5 +88,15 @@ public interface LocalTargets {
      *
      * @param shared accounts of which that site decides: what was destroyed of them there is destroyed here
      */
-    void takeKeys(String keys, Set<AccountName> shared) throws IOException;
+    void takeKeys(String keys, Predicate<AccountName> shared) throws IOException;
+
+    /** Encrypts nothing new with the present keys, which the lost primary may have destroyed. */
+    default void supersedeKeys() throws IOException {}
+
+    default Set<String> destroyedKeys() {
+        return Set.of();
+    }
+
+    /** Destroys the superseded keys among the former primary's {@link #destroyedKeys}. */
+    default void completeShreds(Set<String> ids) throws IOException {}
 }

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -86,7 +85,7 @@ final class Backfill {
         Message.Answered answer = ask(new Message.Lend(container, slot.key(), slot.slot(), Optional.of(level)));
         if (answer instanceof Message.Lent(Optional<Item.Version> lent, Optional<String> keys) && lent.isPresent()) {
             if (keys.isPresent()) {
-                site.targets().takeKeys(keys.get(), Set.of());
+                site.targets().takeKeys(keys.get(), _ -> false);
             }
             receiver.take(container, lent.get(), this::bytes);
         }

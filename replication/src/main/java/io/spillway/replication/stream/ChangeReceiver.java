@@ -322,7 +322,7 @@ public final class ChangeReceiver {
         }
     }
 
-    /** Below format level 25: the accounts whose keys, identities and functions are the primary's. */
+    /** The accounts that the primary may shred. Below format level 25, also those whose keys, identities and functions are its own. */
     public Predicate<AccountName> followingAccounts(List<ContainerEntry> coming) {
         Set<AccountName> shared = sharedAccounts();
         coming.forEach(container -> shared.add(container.account()));

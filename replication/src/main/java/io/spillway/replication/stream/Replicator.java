@@ -118,6 +118,10 @@ public final class Replicator implements AutoCloseable {
         return chosen;
     }
 
+    public void sendKeys() throws IOException {
+        targets.tellKeys();
+    }
+
     /** Hears which targets the other site reads. */
     public void readable(Map<String, String> there) throws IOException {
         targets.readable(there);

@@ -21,6 +21,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -67,6 +68,7 @@ public final class AccountKeys {
     private volatile List<String> retired = List.of();
     /** The namespace whose other site the recovery key came from; empty if it was made here. */
     private volatile String adoptedIn = "";
+    private volatile SupersededKeys superseded = SupersededKeys.NONE;
     private final Spread spread;
     private volatile Optional<Peers.Service<KeyCalls>> root = Optional.empty();
 
@@ -153,6 +155,7 @@ public final class AccountKeys {
             keys.putAll(now.keys);
             recovery = now.recovery;
             retired = now.retired;
+            superseded = now.superseded;
             adoptedIn = now.adoptedIn;
             damaged.clear();
             damaged.addAll(now.damaged);
@@ -186,6 +189,8 @@ public final class AccountKeys {
             Secret secret = opened(lines.getProperty("sealed", ""), purpose(id, owner, wrappedFor, wrapped));
             keys.put(id, new Kept(owner, new EncryptionKey(id, HexFormat.of().parseHex(secret.reveal())), wrappedFor,
                     wrapped));
+        } else if (name.equals(SupersededKeys.FILE)) {
+            superseded = SupersededKeys.read(file);
         } else if (name.equals(RECOVERY)) {
             Properties lines = lines(file);
             PublicHalf half = new PublicHalf(lines.getProperty("public", ""));
@@ -271,7 +276,7 @@ public final class AccountKeys {
         String owner = account.value() + SSE;
         Kept key;
         synchronized (this) {
-            key = keys.values().stream().filter(kept -> kept.owner().equals(owner)).findAny().orElse(null);
+            key = keys.values().stream().filter(kept -> encryptsFor(owner, kept)).findAny().orElse(null);
             if (key == null) {
                 key = wrap(owner, EncryptionKey.create(random), recoveryOrDerived().publicHalf());
                 store(key);
@@ -349,7 +354,7 @@ public final class AccountKeys {
 
     /** The key of an account or of the namespace, made when it is first asked for. */
     Kept of(String owner) throws IOException {
-        if (root.isPresent() && keys.values().stream().noneMatch(kept -> kept.owner().equals(owner))
+        if (root.isPresent() && keys.values().stream().noneMatch(kept -> encryptsFor(owner, kept))
                 && root.get().atRoot(node -> node.create(owner)).filter(id -> !keys.containsKey(id)).isPresent()) {
             throw new IOException("a new encryption key has not reached this node yet");
         }
@@ -357,11 +362,41 @@ public final class AccountKeys {
     }
 
     private synchronized Kept findOrCreate(String owner) throws IOException {
-        Optional<Kept> known = keys.values().stream().filter(kept -> kept.owner().equals(owner))
+        Optional<Kept> known = keys.values().stream().filter(kept -> encryptsFor(owner, kept))
                 .min(Comparator.comparing(kept -> kept.key().id()));
         return known.isPresent()
                 ? wrapped(known.get())
                 : keep(owner, EncryptionKey.create(random), publicHalf(owner));
+    }
+
+    private boolean encryptsFor(String owner, Kept kept) {
+        return kept.owner().equals(owner) && !isSuperseded(kept.key().id());
+    }
+
+    boolean isSuperseded(String id) {
+        return superseded.contains(id);
+    }
+
+    /** Has the accounts of a namespace encrypt with new keys from now on; see {@link SupersededKeys}. */
+    public synchronized void supersede(NamespaceName namespace) throws IOException {
+        List<String> ids = keys.values().stream()
+                .filter(kept -> !kept.owner().equals(NAMESPACE) && namespace.contains(kept.account()))
+                .map(kept -> kept.key().id()).toList();
+        if (!ids.isEmpty()) {
+            superseded = superseded.with(ids, folder);
+            spread.run();
+        }
+    }
+
+    /** Destroys those of a namespace's superseded keys that the former primary has destroyed. */
+    public synchronized void completeShreds(NamespaceName namespace, Set<String> ids) throws IOException {
+        for (String id : ids) {
+            Kept known = keys.get(id);
+            if (known != null && isSuperseded(id) && namespace.contains(known.account())) {
+                destroy(id);
+                LOG.warn("Destroyed a key of account {}, which was shredded at the former primary", known.account());
+            }
+        }
     }
 
     /** Every key, wrapped for the recovery key of now. */
@@ -522,9 +557,8 @@ public final class AccountKeys {
      * @param namespace of the pairing; keys of other namespaces are ignored
      * @param accounts whose keys the other site may have destroyed here too
      */
-    public synchronized void takeOver(NamespaceName namespace, String shared, Set<AccountName> accounts)
+    public synchronized void takeOver(NamespaceName namespace, String shared, Predicate<AccountName> accounts)
             throws IOException {
-        Set<String> owners = accounts.stream().map(AccountName::value).collect(Collectors.toSet());
         // The peer of one namespace must not replace a key that protects the others, unless the key was its own.
         boolean renewed = (namespace.isDefault() || namespace.value().equals(adoptedIn))
                 && recovery.filter(pair -> shared.lines()
@@ -537,7 +571,7 @@ public final class AccountKeys {
                 Kept known = keys.get(words[1]);
                 if (known == null) {
                     destroyedElsewhere.add(words[1]);
-                } else if (owners.contains(known.account())) {
+                } else if (!known.owner().equals(NAMESPACE) && accounts.test(new AccountName(known.account()))) {
                     destroy(words[1]);
                 }
             } else if (words[0].equals(RECOVERY)

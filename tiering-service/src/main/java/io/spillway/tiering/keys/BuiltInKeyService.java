@@ -16,6 +16,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectStoreException.KeyRefused;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.tier.encryption.EncryptionKey;
+
 /** Wraps data keys with a key of the bucket's account. Every key ID names that key. */
 public final class BuiltInKeyService implements KeyService {
     private static final Duration RETRY = Duration.ofSeconds(5);
@@ -38,7 +39,8 @@ public final class BuiltInKeyService implements KeyService {
     }
 
     private Optional<EncryptionKey> known(AccountName account) {
-        return Optional.ofNullable(replicated.get(account)).flatMap(keys.get()::find);
+        return Optional.ofNullable(replicated.get(account)).filter(id -> !keys.get().isSuperseded(id))
+                .flatMap(keys.get()::find);
     }
 
     private synchronized EncryptionKey replicate(AccountName account) throws ObjectStoreException {

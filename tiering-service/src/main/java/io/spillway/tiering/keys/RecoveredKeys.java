@@ -116,10 +116,14 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
 
     private static List<WrappedKey> copies(CloudReader target, ClusterId cluster, Optional<byte[]> signing)
             throws CloudException {
+        return copies(target, WrappedKey.folder(cluster), signing);
+    }
+
+    static List<WrappedKey> copies(CloudReader target, String prefix, Optional<byte[]> signing) throws CloudException {
         List<WrappedKey> copies = new ArrayList<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         while (at.isPresent()) {
-            Listing page = target.list(WrappedKey.folder(cluster), at.get(), PAGE);
+            Listing page = target.list(prefix, at.get(), PAGE);
             for (Listing.Item item : page.items()) {
                 if (item instanceof Listing.Stored stored && stored.length() <= WrappedKey.MOST_BYTES) {
                     WrappedKey.decode(stored.key(), read(target, stored), signing).ifPresent(copies::add);

@@ -29,6 +29,7 @@ import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.encryption.EncryptionKey;
 import io.spillway.tier.encryption.EncryptionKeys;
@@ -189,6 +190,19 @@ public final class TargetKeys implements EncryptionKeys {
             }
         }
         nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
+    }
+
+    /** Completes the shreds of which former owners have left a signed note. */
+    public void completeShreds() throws CloudException, IOException {
+        Optional<byte[]> signing = keys.wrapping().map(pair -> HexFormat.of().parseHex(pair.signing().reveal()));
+        if (signing.isPresent()) {
+            for (ClusterId owner : ClusterFolders.besides(cluster, store)) {
+                keys.completeShreds(NamespaceName.of(target),
+                        RecoveredKeys.copies(store, WrappedKey.folder(owner) + WrappedKey.DESTROYED, signing)
+                                .stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id)
+                                .collect(Collectors.toSet()));
+            }
+        }
     }
 
     /** The keys that other clusters have left in the target, without the notes of destroyed ones. */

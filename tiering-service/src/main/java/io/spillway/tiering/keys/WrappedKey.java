@@ -27,7 +27,7 @@ import io.spillway.tiering.keys.TargetKeys.Encryption;
 record WrappedKey(String id, PublicHalf recovery, String target, Encryption there, String wrapped) {
     /** Many times what a copy has: anything longer is none, and is not read into memory. */
     static final int MOST_BYTES = 16 << 10;
-    private static final String DESTROYED = "destroyed-";
+    static final String DESTROYED = "destroyed-";
 
     boolean isDestroyed() {
         return wrapped.isEmpty();

@@ -131,9 +131,11 @@ public final class KeyRotation {
         }
         Set<String> before = keys.destroyed();
         if (!keys.destroy(account)) {
+            List<String> doubts = everywhere(target -> requireNoOtherKeys(target.formerOwnersWithout(Set.of())),
+                    ". Target %s may have a key for it: %s");
             throw new TierException("account " + account
                     + " has no encryption key, so nothing was destroyed: it is misspelled (spillway account list), was"
-                    + " shredded before, or has nothing in an encrypted target");
+                    + " shredded before, or has nothing in an encrypted target" + String.join("", doubts));
         }
         Set<String> destroyed = keys.destroyed();
         Set<String> ids = destroyed.stream().filter(id -> !before.contains(id)).collect(Collectors.toSet());
@@ -142,13 +144,17 @@ public final class KeyRotation {
             for (String id : destroyed) {
                 target.remove(id);
             }
-            if (!others.isEmpty()) {
-                throw new IOException("its former owner " + others.getFirst()
-                        + " has left keys that this site never had; if the account had"
-                        + " unreplicated buckets there, shred it at that site too");
-            }
+            requireNoOtherKeys(others);
         }, "target %s may still have a copy of the key, which the recovery key opens: %s");
         return new Changed<>(account, left);
+    }
+
+    private static void requireNoOtherKeys(List<ClusterId> formerOwners) throws IOException {
+        if (!formerOwners.isEmpty()) {
+            throw new IOException("its former owner " + formerOwners.getFirst()
+                    + " has left keys that this site never had; if the account had"
+                    + " unreplicated buckets there, shred it at that site too");
+        }
     }
 
     private List<String> everywhere(Change change, String problem) {

@@ -442,6 +442,8 @@ public final class TargetAdministration {
         Target target = target(name);
         TargetRecord record = records.find(name).orElseThrow();
         try {
+            // First, so that no destroyed key is written back.
+            open.keys(name).orElseThrow().completeShreds();
             TargetOwnership ownership = TargetOwnership.of(target.store());
             Owner owner = ownership.takeOver(cluster.value());
             while (owner.epoch() <= record.ownerEpoch()) {
