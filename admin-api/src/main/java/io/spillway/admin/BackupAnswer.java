@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A backup. {@code state} is running, done or failed, with the {@code problem} that ended it; {@code sent} and
- * {@code unchanged} count buckets. {@code complete} tells whether all that a restore wants is in the target now.
+ * {@code unchanged} count buckets. {@code complete} tells whether all that a restore wants is in the target now;
+ * {@code failedCheck} says why the restore check failed.
  */
 @Serdeable
 public record BackupAnswer(String backup, String target, String state, @Nullable String problem, long sent,
-        long unchanged, long bytes, List<Failure> failures, boolean complete) {
+        long unchanged, long bytes, List<Failure> failures, boolean complete, @Nullable String failedCheck) {
 
     /** A bucket that could not be copied; by its reference where its name is not known. */
     @Serdeable

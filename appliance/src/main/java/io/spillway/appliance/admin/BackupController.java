@@ -62,15 +62,17 @@ public class BackupController {
     private static BackupAnswer answer(BackupRun run) {
         return switch (run.state()) {
             case BackupRun.Running(long sent, long unchanged, long bytes) ->
-                new BackupAnswer(run.id(), run.target(), "running", null, sent, unchanged, bytes, List.of(), false);
+                new BackupAnswer(run.id(), run.target(), "running", null, sent, unchanged, bytes, List.of(), false,
+                        null);
             case BackupRun.Failed(String reason) ->
-                new BackupAnswer(run.id(), run.target(), "failed", reason, 0, 0, 0, List.of(), false);
-            case BackupRun.Done(BackupReport report) -> new BackupAnswer(run.id(), run.target(), "done",
-                    problem(report).orElse(null), report.sent(), report.unchanged(), report.bytes(),
-                    report.failures().stream()
-                            .map(failure -> new BackupAnswer.Failure(failure.bucket(), failure.reason()))
-                            .toList(),
-                    report.complete());
+                new BackupAnswer(run.id(), run.target(), "failed", reason, 0, 0, 0, List.of(), false, null);
+            case BackupRun.Done(BackupReport report, Optional<String> failedCheck) ->
+                new BackupAnswer(run.id(), run.target(), "done",
+                        problem(report).orElse(null), report.sent(), report.unchanged(), report.bytes(),
+                        report.failures().stream()
+                                .map(failure -> new BackupAnswer.Failure(failure.bucket(), failure.reason()))
+                                .toList(),
+                        report.complete() && failedCheck.isEmpty(), failedCheck.orElse(null));
         };
     }
 

@@ -8,6 +8,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BackupAnswer;
 import io.spillway.admin.call.TargetCalls;
+import io.spillway.appliance.text.Paragraph;
 import io.spillway.cluster.api.text.DataSize;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,6 +68,9 @@ final class BackupCommand implements Callable<Integer> {
                 backup.target(), count(backup.sent(), "bucket"), backup.unchanged(), new DataSize(backup.bytes())));
         backup.failures().forEach(failure -> text
                 .append("not copied: bucket %s: %s%n".formatted(failure.bucket(), failure.reason())));
+        if (backup.failedCheck() != null) {
+            text.append(Paragraph.of("the restore check failed: " + backup.failedCheck()));
+        }
         return text.toString();
     }
 }

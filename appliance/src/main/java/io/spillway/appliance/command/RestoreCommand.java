@@ -7,14 +7,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.serde.annotation.Serdeable;
@@ -28,17 +24,12 @@ import io.spillway.appliance.text.Progress;
 import io.spillway.appliance.text.TextTable;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.restore.Rebuilt;
-import io.spillway.cluster.api.restore.Rebuilt.Finding;
-import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.text.DataSize;
-import io.spillway.cluster.api.text.Plural;
 import io.spillway.tier.restore.Restore.PlainBackups;
-import io.spillway.tier.restore.RestoreReport;
 import io.spillway.tiering.keys.RecoveredKeys.Missing;
 import io.spillway.tiering.keys.RecoveryKey;
 import io.spillway.tiering.target.RestoreSource;
 import io.spillway.tiering.target.TargetProviders;
-import io.spillway.tiering.target.TargetRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -205,163 +196,5 @@ final class RestoreCommand implements Callable<Integer> {
         /** A bucket that is there again, as of its backup in {@code target}. */
         @Serdeable
         record Bucket(String name, String account, long objects, long bytes, String target, Instant asOf) {}
-    }
-
-    /** Says, a sentence each, what a restore could not bring and what an operator can do about it. */
-    private static final class RestoreProblems {
-        private RestoreProblems() {}
-
-        static List<String> of(NodeRestore.Restored restored) {
-            RestoreReport report = restored.report();
-            Rebuilt rebuilt = report.rebuilt();
-            List<String> problems = new ArrayList<>();
-            if (rebuilt.totals().lost() > 0) {
-                problems.add(
-                        "the bytes of %s (%s), which were on the lost node only; they are listed, and reading"
-                                .formatted(Plural.count(rebuilt.totals().lost(), "object"),
-                                        new DataSize(rebuilt.totals().lostBytes()))
-                                + " one answers 503; their names are in "
-                                + restored.lostList().map(Object::toString).orElse("no file"));
-            }
-            if (rebuilt.totals().abortedUploads() > 0) {
-                problems.add("%d multipart uploads, whose parts are gone; clients begin them again"
-                        .formatted(rebuilt.totals().abortedUploads()));
-            }
-            report.unusable().forEach(copy -> problems
-                    .add("copy " + copy.key() + " in target " + copy.target() + " cannot be used: " + copy.reason()
-                            + (copy.key().startsWith(report.cluster() + "/")
-                                    ? ""
-                                    : "; it is a former owner's, and may need --former-recovery-key FILE")));
-            report.notBrought().forEach(container -> problems.add(
-                    "bucket " + container + ", of which no copy can be used; they are left in the target"));
-            if (report.namespace().isEmpty()) {
-                problems.add(
-                        "the namespace, of which there is no good copy; buckets are listed by their own files, and their"
-                                + " storage policies, accounts without objects, access keys, targets and policies are gone");
-            }
-            rebuilt.findings().stream()
-                    .filter(finding -> !(finding instanceof Finding.Removed) && !isNote(finding))
-                    .map(RestoreProblems::sentence).forEach(problems::add);
-            if (!rebuilt.dropped().accessKeys().isEmpty()) {
-                problems.add(
-                        "%s, encrypted with the lost master key; make new ones with: spillway key"
-                                .formatted(Plural.count(rebuilt.dropped().accessKeys().size(), "access key"))
-                                + " create --account NAME");
-            }
-            List<String> uncertain = inherited(report).filter(bucket -> !bucket.certain())
-                    .map(bucket -> bucket.name().value()).toList();
-            if (!uncertain.isEmpty()) {
-                problems.add(
-                        "a former owner's list of buckets, which may need --former-recovery-key FILE; these were restored,"
-                                + " although it may have deleted them: " + String.join(", ", uncertain));
-            }
-            report.reach().unread().forEach((target, reason) -> problems.add("any newer backups in target " + target
-                    + ", which was neither read nor fenced: " + reason
-                    + ". Restore again when it can be read, or give those backups up: spillway target take-over "
-                    + target));
-            report.reach().lost()
-                    .forEach((target, owner) -> problems
-                            .add("what cluster " + owner + " has written since it took over target " + target
-                                    + "; to restore that cluster, use --from " + target));
-            for (StateKind kind : rebuilt.dropped().kinds()) {
-                if (kind != StateKind.ACCESS_KEYS && kind != StateKind.TARGET_CREDENTIALS) {
-                    problems.add(kind.title() + ", encrypted with the lost master key; " + (kind == StateKind.FUNCTIONS
-                            ? "they may have masked or refused requests, so their accounts' buckets refuse GET and PUT"
-                                    + " until you deploy or remove each one: spillway function list"
-                            : "set up again what you need, or restore with --master-key"));
-                }
-            }
-            targets(restored, problems);
-            return problems;
-        }
-
-        private static boolean isNote(Finding finding) {
-            return finding instanceof Finding.Inherited || finding instanceof Finding.DeletedCopy;
-        }
-
-        private static Stream<Finding.Inherited> inherited(RestoreReport report) {
-            return report.rebuilt().findings().stream().filter(Finding.Inherited.class::isInstance)
-                    .map(Finding.Inherited.class::cast);
-        }
-
-        /** What is worth knowing, and no loss. */
-        static List<String> notes(NodeRestore.Restored restored) {
-            RestoreReport report = restored.report();
-            List<String> notes = new ArrayList<>(Stream.concat(
-                    report.rebuilt().findings().stream().filter(RestoreProblems::isNote).map(RestoreProblems::sentence),
-                    report
-                            .reach().formerOwners()
-                            .stream()
-                            .map(owner -> "to read the buckets as a former owner left them, restore with --former-owner "
-                                    + owner))
-                    .toList());
-            report.reach().plainSettings()
-                    .ifPresent(target -> notes.add("the newest settings come from the unencrypted target " + target
-                            + " and are not authenticated; if others can write there, review accounts, targets and policies"));
-            if (restored.newEndpoint()) {
-                notes.add("target " + restored.from()
-                        + " has a new endpoint, so the restored appliance cannot be rolled back"
-                        + " to a release below format level 25");
-            }
-            return notes;
-        }
-
-        private static void targets(NodeRestore.Restored restored, List<String> problems) {
-            Set<String> told = new HashSet<>();
-            restored.missingTargets().forEach(target -> {
-                told.add(target.name());
-                problems.add("target " + target.name() + ", which holds bytes of "
-                        + Plural.count(target.versions(), "object")
-                        + "; add it again with its credentials: spillway target add " + target.name()
-                        + takeOver(restored.report(), target.name()));
-            });
-            restored.report().rebuilt().dropped().targets().keySet().stream()
-                    .filter(name -> !told.contains(name) && !name.equals(restored.from()))
-                    .forEach(name -> problems
-                            .add("target " + name
-                                    + ", whose credentials were encrypted with the lost master key; add it again: spillway target add "
-                                    + name + takeOver(restored.report(), name)));
-        }
-
-        /** Adding a target does not fence the lost node there. Another site's target is not to be taken. */
-        private static String takeOver(RestoreReport report, String target) {
-            return report.reach().fenced().isEmpty()
-                    || TargetRequest.isReadOnly(report.rebuilt().dropped().targets().getOrDefault(target, Map.of()))
-                            ? ""
-                            : ". It may hold newer backups. To give those up and fence the lost node there, then run: spillway target take-over "
-                                    + target;
-        }
-
-        private static String sentence(Finding finding) {
-            return switch (finding) {
-                case Finding.Inherited(var account, var name, var owner, var _) ->
-                    "bucket " + name + " of account " + account + " comes from the former owner " + owner
-                            + "; review its permissions and lifecycle rules";
-                case Finding.NameTaken(var account, var name, var owner) ->
-                    "the former owner's bucket " + name + " of account " + account
-                            + ", whose name another bucket has now; to read it, restore with --former-owner " + owner;
-                case Finding.StaleCopy(var account, var name, var owner) ->
-                    "the former owner's changes to bucket " + name + " of account " + account
-                            + ", whose replication had ended or was incomplete; to read them, restore with --former-owner "
-                            + owner;
-                case Finding.DeletedCopy(var account, var name, var owner) -> "bucket " + name + " of account "
-                        + account
-                        + " was deleted after the takeover and stays deleted. The former owner was not replicating it,"
-                        + " and may have had other objects; to read them, restore with --former-owner " + owner;
-                case Finding.WithoutFile(var _, var account, var name) -> "bucket " + name + " of account " + account
-                        + ", of which there is no copy; it answers 503 and holds its name";
-                case Finding.WithoutRow(var _, var account, var name) -> "the settings of bucket " + name
-                        + " of account "
-                        + account + ", which is newer than the namespace's copy; its storage policy is the namespace's";
-                case Finding.Superseded(var _, var account, var name) -> "an emptied former bucket " + name
-                        + " of account " + account + ", whose name was reused; what is left of it is collected";
-                case Finding.LeftOut(var container, var account, var name) ->
-                    "bucket " + name + " (reference " + container
-                            + " of account " + account
-                            + "), which claims a name that another one has; it is left in the target";
-                case Finding.Removed(var _, var account, var name) ->
-                    "bucket " + name + " of account " + account + ", which had been removed";
-            };
-        }
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -24,8 +25,10 @@ import io.spillway.cluster.account.MasterKey;
 import io.spillway.cluster.account.MasterKeySource;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -48,6 +51,7 @@ import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.cluster.registry.SealedTargets;
 import io.spillway.cluster.salvage.MovedChunks;
 import io.spillway.format1.MigratingRebuild;
+import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.restore.Restore;
 import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tier.restore.RestoreException;
@@ -87,10 +91,11 @@ public final class NodeRestore {
      * @param from the target that it was restored from
      * @param missingTargets that hold bytes or garbage of it, and that it has no record of
      * @param lostList the file that names every object whose bytes are gone; empty if there is none
-     */
+    * @param doubtful by target, the buckets in which its last audit could not read everything
+    */
     public record Restored(NodeIdentity identity, String from, RestoreReport report,
             List<Rebuilt.Target> missingTargets,
-            Optional<Path> lostList, boolean newEndpoint) {
+            Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful, boolean paired) {
         public Restored {
             missingTargets = List.copyOf(missingTargets);
         }
@@ -221,8 +226,9 @@ public final class NodeRestore {
                         case REHEARSAL -> restore.rehearse(rebuilder, lost);
                     };
             lost.flush();
-            List<Rebuilt.Target> missing = register(data, report, from, targets);
-            return new Restored(identity, from.target().name(), report, missing, lost.file(), from.hasNewEndpoint());
+            Registered known = register(data, report, from, targets);
+            return new Restored(identity, from.target().name(), report, known.missing(), lost.file(),
+                    from.hasNewEndpoint(), known.doubtful(), known.paired());
         }
     }
 
@@ -244,8 +250,10 @@ public final class NodeRestore {
         });
     }
 
-    /** Records the target with the epoch of its new claim. Answers which others the node has no record of. */
-    private List<Rebuilt.Target> register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets)
+    private record Registered(List<Rebuilt.Target> missing, Map<String, List<String>> doubtful, boolean paired) {}
+
+    /** Records the target with the epoch of its new claim, and returns what the restored node knows of its targets. */
+    private Registered register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets)
             throws IOException, StartException {
         try (DirectoryEngine engine = DirectoryEngine.open(DirectorySettings.in(data.resolve(NodeFolders.DIRECTORY)),
                 clock, random)) {
@@ -259,8 +267,16 @@ public final class NodeRestore {
             targets.register(records, report.reach());
             AccountKeys.open(data, master, random, clock).take(targets.keys());
             new RestoreLosses(engine.texts(), data.resolve(NodeFolders.DIRECTORY)).publish();
-            return each(report.others()).filter(other -> records.find(other.name())
-                    .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList();
+            Map<String, List<String>> doubtful = new TreeMap<>();
+            for (TargetRecord target : records.list()) {
+                Set<ContainerRef> buckets = Auditor.doubtful(engine.texts(), target);
+                doubtful.put(target.name(),
+                        report.rebuilt().containers().stream().filter(bucket -> buckets.contains(bucket.ref()))
+                                .map(bucket -> bucket.name().value()).toList());
+            }
+            return new Registered(each(report.others()).filter(other -> records.find(other.name())
+                    .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList(), doubtful,
+                    engine.site(NamespaceName.of(name)).isPresent());
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new StartException("the restored directory cannot be used: " + e.getMessage()
                     + "; run it again", e);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 
 import com.sun.net.httpserver.HttpServer;
@@ -253,5 +254,42 @@ class RestoreAfterFailoverTest extends DisasterScenario {
 
         assertThat(answer(restore("cold", "--rehearse")).notes())
                 .anyMatch(note -> note.contains("bucket hot-2") && note.contains("--former-owner " + first.cluster()));
+    }
+
+    @Test
+    void aFailoverCompletesAShredThatTheSecondaryMissedAndSparesLaterWrites() throws Exception {
+        door.stop(0);
+        var _ = primary.routes().encryption().shred(AccountName.DEFAULT);
+        Set<String> destroyed = primary.routes().keys().destroyed();
+        failOver();
+        tier(secondary, "hot-2", "later", "cold");
+        backUp(secondary, "cold");
+
+        assertThat(secondary.routes().keys().destroyed()).isEqualTo(destroyed);
+        for (String id : destroyed) {
+            assertThat(files("cold", "/keys/" + id)).isEmpty();
+        }
+        assertThat(start(restore("cold")).read("hot-2", "later")).isEqualTo(content("later"));
+    }
+
+    @Test
+    void aFormerOwnersBucketWithoutABackupIsReported() throws Exception {
+        primary.createBucket("fresh");
+        primary.routes().engine().backUpSettings("cold");
+        failOver();
+        backUp(secondary, "cold");
+
+        assertThat(answer(restore("cold", "--rehearse")).problems()).singleElement().asString()
+                .contains("bucket fresh");
+    }
+
+    @Test
+    void aShredThatFindsNoKeyNamesAFormerOwnerThatMayHaveOne() throws Exception {
+        AccountName lab = new AccountName("lab");
+        tier(primary.as(lab), "notes", "k", "cold");
+        failOver();
+
+        assertThatThrownBy(() -> secondary.routes().encryption().shred(lab))
+                .hasMessageContaining("former owner " + first.cluster());
     }
 }

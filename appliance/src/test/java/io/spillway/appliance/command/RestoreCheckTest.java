@@ -61,11 +61,15 @@ class RestoreCheckTest extends DisasterScenario {
         auditAndCheck();
 
         assertThat(node.routes().backups().lastCheck("cold")).contains(passed);
+        assertThat(((BackupRun.Done) node.routes().backups().list().getFirst().state()).failedCheck()).isPresent();
         assertThat(node.routes().engine().alarms())
                 .anyMatch(alarm -> alarm.subject().equals("restore from target cold"));
+        assertThat(answer(restore("cold", "--rehearse")).problems()).singleElement().asString().contains("bucket docs",
+                "target audit cold");
         Files.move(folder.resolve("aside"), pack);
         auditAndCheck();
         assertThat(node.routes().backups().lastCheck("cold").orElseThrow()).isAfter(passed);
+        assertThat(answer(restore("cold", "--rehearse")).problems()).isEmpty();
         assertThat(node.routes().engine().alarms()).isEmpty();
     }
 

@@ -109,4 +109,14 @@ class RestoreFromAllTargetsTest extends DisasterScenario {
         assertThat(answer(restore("cold", "--rehearse")).notes()).singleElement().asString()
                 .contains("target plain", "not authenticated");
     }
+
+    @Test
+    void aTargetThatHasLostItsBackupsIsReported() throws Exception {
+        old.close();
+        for (Path backup : files("deep", "/backups/")) {
+            Files.delete(backup);
+        }
+
+        assertThat(answer(restore("cold", "--rehearse")).problems()).singleElement().asString().contains("target deep");
+    }
 }

@@ -21,7 +21,9 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
@@ -160,6 +162,13 @@ public final class Auditor {
                 ? Optional.of(new Place(name, page.next()))
                 : Optional.ofNullable(containers.higherKey(name)).map(other -> new Place(other, Optional.empty()));
         return new Lost(Optional.of(name), page.versions(), next);
+    }
+
+    /** The containers in which a target's last audit could not read everything, by its stored state. */
+    public static Set<ContainerRef> doubtful(KeptTexts texts, TargetRecord target) {
+        return Set.copyOf(
+                new AuditState(target.name(), target.fingerprint(), texts.all(NAME + target.name() + "/").values())
+                        .doubtful());
     }
 
     /** Containers that need remote objects which are not in order. */

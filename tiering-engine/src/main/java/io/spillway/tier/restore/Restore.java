@@ -171,7 +171,15 @@ public final class Restore {
         return new RestoreReport(cluster, fenced.getOrDefault(name, owner),
                 namespace.map(StoredBackups.Entry::toString), newest, List.copyOf(unusable),
                 notBrought, others(target, rebuilt), rebuilt,
-                new RestoreReport.Reach(fenced, sources.unread(), taken, formerOwners, plainSettings));
+                new RestoreReport.Reach(fenced, sources.unread(), taken, formerOwners, plainSettings,
+                        emptied(sources, rebuilt)));
+    }
+
+    private static List<String> emptied(BackupSources sources, Rebuilt rebuilt) {
+        return sources.all().stream().filter(target -> target.copies().isEmpty()).map(Opened::name)
+                .filter(name -> rebuilt.targets().stream()
+                        .anyMatch(pointed -> pointed.versions() > 0 && pointed.name().equals(name)))
+                .toList();
     }
 
     /** A copy of the namespace lists targets, which may have a newer copy that lists further ones. */

@@ -44,9 +44,10 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
      * @param lost those that another cluster has taken over, unknown to the lost node
      * @param formerOwners other clusters that have left backups
      * @param plainSettings the unencrypted target that the namespace came from, although the named one is encrypted
+    * @param emptied those that hold objects, but no backup
      */
     public record Reach(Map<String, Owner> fenced, Map<String, String> unread, Map<String, ClusterId> lost,
-            List<ClusterId> formerOwners, Optional<String> plainSettings) {}
+            List<ClusterId> formerOwners, Optional<String> plainSettings, List<String> emptied) {}
 
     /** When the copy of the namespace was made. */
     public Optional<Instant> settingsAsOf() {
@@ -55,7 +56,8 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
 
     /** Whether everything that the backups speak of is there again. */
     public boolean complete() {
-        return namespace.isPresent() && reach.unread().isEmpty() && reach.lost().isEmpty() && unusable.isEmpty()
+        return namespace.isPresent() && reach.unread().isEmpty() && reach.lost().isEmpty() && reach.emptied().isEmpty()
+                && unusable.isEmpty()
                 && notBrought.isEmpty() && others.isEmpty()
                 && rebuilt.dropped().equals(Rebuilt.Dropped.NOTHING) && rebuilt.totals().lost() == 0
                 && rebuilt.totals().abortedUploads() == 0

@@ -1,5 +1,7 @@
 package io.spillway.tiering.backup;
 
+import java.util.Optional;
+
 import io.spillway.tier.backup.BackupReport;
 
 /** A backup of the whole directory to a target, and how it goes. */
@@ -13,7 +15,7 @@ public record BackupRun(String id, String target, State state) {
     }
 
     /** It is over. */
-    public record Done(BackupReport report) implements State {}
+    public record Done(BackupReport report, Optional<String> failedCheck) implements State {}
 
     /** It did not begin, or a defect ended it. */
     public record Failed(String reason) implements State {}

@@ -210,10 +210,11 @@ public final class BackupScheduler implements AutoCloseable {
             Optional<BackupReport> report = engine.backUp(begun.target(), soFar -> note(begun.with(
                     new BackupRun.Running(soFar.sent(), soFar.unchanged(), soFar.bytes()))));
             complete = report.filter(BackupReport::complete).isPresent();
-            if (complete && check.run(begun.target(), now)) {
+            Optional<String> failedCheck = complete ? check.run(begun.target(), now) : Optional.empty();
+            if (complete && failedCheck.isEmpty()) {
                 sent.put(begun.target(), stamps);
             }
-            note(begun.with(report.<BackupRun.State>map(BackupRun.Done::new)
+            note(begun.with(report.<BackupRun.State>map(done -> new BackupRun.Done(done, failedCheck))
                     .orElseGet(() -> new BackupRun.Failed("target " + begun.target() + " cannot be opened now"))));
         } catch (RuntimeException e) {
             LOG.error("a backup to target {} failed because of an internal error", begun.target(), e);

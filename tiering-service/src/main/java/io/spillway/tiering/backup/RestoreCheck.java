@@ -42,8 +42,8 @@ public final class RestoreCheck {
         this.levels = levels;
     }
 
-    /** Repairs the copies of keys, and raises an alarm for what it cannot repair. Returns whether the target has passed. */
-    boolean run(String target, Instant begun) {
+    /** Repairs the copies of keys, and raises an alarm for what it cannot repair. Returns why the target has failed. */
+    Optional<String> run(String target, Instant begun) {
         Optional<String> problem;
         try {
             repairKeys(target);
@@ -60,7 +60,7 @@ public final class RestoreCheck {
             engine.alarmBook().raise(subject(target),
                     "may be incomplete: " + why + ". When that is fixed, check again: spillway backup --to " + target);
         }, () -> clear(target));
-        return problem.isEmpty();
+        return problem;
     }
 
     void repairKeys(String target) throws CloudException, IOException {

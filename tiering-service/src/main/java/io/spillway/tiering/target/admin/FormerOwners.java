@@ -37,14 +37,14 @@ record FormerOwners(Target target, ClusterId cluster, Candidates buckets, Direct
                 }
             }
             if (unknown > 0) {
-                found.add("target " + target.name() + " holds its former owner's backups of "
+                found.add("it holds its former owner's backups of "
                         + Plural.count(unknown, "bucket")
                         + " that this site does not have"
                         + (differing.isEmpty()
                                 ? ""
                                 : " or has with other content (" + String.join(", ", differing) + ")")
-                        + ", perhaps the only copy. To read them: spillway restore --from "
-                        + target.name() + " --former-owner " + owner);
+                        + ", perhaps the only copy. To read them, run spillway restore with the target's options, a new"
+                        + " --data folder, and --former-owner " + owner);
             }
         }
         return found;

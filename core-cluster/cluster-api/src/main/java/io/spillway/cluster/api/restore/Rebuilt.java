@@ -107,6 +107,9 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
         /** A later owner deleted a container of this name, but a former owner's backup may have changes that it never received. */
         record DeletedCopy(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
 
+        /** A former owner lists a container that was not replicated, and of which no backup can be read. */
+        record NotInherited(AccountName account, ContainerName name, ClusterId owner) implements Finding {}
+
         /** The container was removed before the namespace's copy was made: it stays removed. */
         record Removed(ContainerRef container, AccountName account, ContainerName name) implements Finding {}
     }

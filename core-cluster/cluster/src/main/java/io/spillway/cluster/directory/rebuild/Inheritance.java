@@ -5,12 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,6 +38,7 @@ final class Inheritance {
     /** The copies of the former owners' namespaces, the latest owner first. */
     private final Map<ClusterId, Path> namespaces = new LinkedHashMap<>();
     private final Map<ContainerName, Facts> named = new HashMap<>();
+    private final Set<ContainerRef> offered = new HashSet<>();
     private final List<ContainerEntry> added = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
 
@@ -50,6 +54,7 @@ final class Inheritance {
 
     /** Returns whether the bucket is to be restored from this file. */
     boolean accept(ClusterId owner, Facts file) {
+        offered.add(file.ref());
         Optional<Long> incarnation = NamespaceRefit.incarnationOf(file.ref(), file.account(), file.name());
         Optional<Path> theirs = Optional.ofNullable(namespaces.get(owner));
         Optional<ContainerEntry> listed = theirs.flatMap(namespace -> holder(namespace, file))
@@ -113,12 +118,16 @@ final class Inheritance {
     }
 
     private Optional<ContainerEntry> holder(Path namespace, Facts file) {
-        return Optional.ofNullable(rows.computeIfAbsent(namespace, _ -> {
+        return Optional.ofNullable(rowsOf(namespace).get(file.name()));
+    }
+
+    private Map<ContainerName, ContainerEntry> rowsOf(Path namespace) {
+        return rows.computeIfAbsent(namespace, _ -> {
             try (NamespaceRefit open = NamespaceRefit.open(namespace)) {
                 return open.entries().stream().filter(row -> row.state() != ContainerEntry.State.DRAINING)
                         .collect(Collectors.toMap(ContainerEntry::name, row -> row));
             }
-        }).get(file.name()));
+        });
     }
 
     /** How often the namespace has given the file's name to its account. */
@@ -136,6 +145,12 @@ final class Inheritance {
                 namespace.pauseLifecycle(entry, now);
             }
         }
+        namespaces.forEach((owner, copy) -> rowsOf(copy).values().stream()
+                .filter(row -> row.state() == ContainerEntry.State.ACTIVE && !files.containsKey(row.ref())
+                        && namespace.lastIncarnation(row.account(), row.name()) < row.incarnation()
+                        && offered.add(row.ref()))
+                .sorted(Comparator.comparing(row -> row.name().value()))
+                .forEach(row -> findings.add(new Finding.NotInherited(row.account(), row.name(), owner))));
         for (Path copy : namespaces.values()) {
             Database.deleteWithCompanions(copy);
         }
