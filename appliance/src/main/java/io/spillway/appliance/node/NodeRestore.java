@@ -245,7 +245,9 @@ public final class NodeRestore {
                 SealedTargets.requireOpen(targets, master);
             } catch (IllegalStateException e) {
                 throw new IOException(
-                        e.getMessage() + " than " + masterKey + "; name the right one with --master-key, or none", e);
+                        e.getMessage() + " than " + masterKey
+                                + "; name the right one with --master-key (after a failover, the promoted site's), or none",
+                        e);
             }
         });
     }

@@ -81,7 +81,6 @@ class WorkOfManyGroupsIT {
             aMovedBucketIsRecalled();
             aRunOutlivesALeader();
             aGroupWithoutAQuorumStopsOnlyItsBuckets();
-            ask("backup", "--to", "cold");
             aSecondSiteTakesOver();
         } finally {
             webhook.stop(0);
@@ -257,7 +256,13 @@ class WorkOfManyGroupsIT {
                 there.put("after", bytes("after"));
                 assertThat(askAt(data, "site", "verify").get("equal").asBoolean()).isTrue();
                 assertThat(here.read("after")).hasValue(bytes("after"));
+                there.delete("after");
             }
+            // The target follows the primary, and the restore is to read the backups of many groups.
+            assertThat(ask("site", "promote", "--yes").get("role").asText()).isEqualTo("WRITES");
+            Poll.awaitThat("the target to return", TIMEOUT,
+                    () -> ask("target", "list").findValuesAsText("state").contains("in service"));
+            ask("backup", "--to", "cold");
         }
     }
 
