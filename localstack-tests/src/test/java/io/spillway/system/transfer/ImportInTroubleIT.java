@@ -72,7 +72,8 @@ class ImportInTroubleIT {
                     "missing closed");
             assertThat(objects(job, "/report/identical")).isOne();
 
-            sh(share, "chmod 700 closed shut");
+            // A folder that is more private than the root would be stored as a third object.
+            sh(share, "chmod --reference=. closed shut");
             assertThat(objects(operator.ask("import", share, "partly", "--wait"), "/progress/copied")).isEqualTo(2);
         }
     }
