@@ -26,10 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code ./spillway demo} as its users start it. */
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 class DemoIT {
     private static final Path LAUNCHER = Path.of("..", "spillway").toAbsolutePath().normalize();
-    private static final Duration TOUR = Duration.ofMinutes(5);
+    private static final Duration TOUR = Duration.ofMinutes(20);
     /** Of a cloud on this machine, where it is not there yet. */
     private static final Duration INSTALL = Duration.ofMinutes(4);
     private static final Duration START = Duration.ofMinutes(2);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import io.spillway.policy.Budget;
 import io.spillway.policy.Policy;
@@ -188,8 +189,7 @@ class OutlookTest {
     private static List<Instant> instants(Facts facts) {
         TreeSet<Instant> instants = new TreeSet<>(List.of(Instant.parse("1990-01-01T00:00:00Z"), Instant.parse(
                 "2090-01-01T00:00:00Z")));
-        for (Optional<Instant> start : List.of(facts.createdKnown(), Optional.ofNullable(facts.lastRead()), facts.start(
-                ElapsedFact.NONCURRENT_AGE))) {
+        for (Optional<Instant> start : Stream.of(ElapsedFact.values()).map(facts::start).toList()) {
             start.ifPresent(from -> IntStream.range(-1, 10).mapToObj(half -> from.plus(Duration.ofHours(12L * half)))
                     .forEach(
                             instant -> instants.addAll(List.of(instant.minusNanos(1), instant, instant.plusNanos(1)))));
