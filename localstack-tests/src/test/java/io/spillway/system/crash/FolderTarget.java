@@ -31,6 +31,10 @@ record FolderTarget(String name, Path folder) {
         return files(file -> file.toString().endsWith(".sqlite.object") && !file.toString().contains("/namespace/"));
     }
 
+    Set<Path> incrementalBackups() throws IOException {
+        return files(file -> file.getFileName().toString().contains(".after-"));
+    }
+
     /**
      * What was on its way in: the names of the files, with the object's key where there is one. A key that a crash left
      * unfinished stands for no upload; it goes when it is an hour old.
