@@ -21,6 +21,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.target.Targets.Evacuation;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.target.LineSpeeds;
+import io.spillway.tiering.target.admin.EvacuationJobs;
 import io.spillway.tiering.target.admin.Evacuations;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +30,11 @@ import org.jspecify.annotations.Nullable;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class EvacuationController {
     private final Evacuations evacuations;
+    private final EvacuationJobs jobs;
     private final LineSpeeds lines;
 
-    EvacuationController(LineSpeeds lines, Evacuations evacuations) {
+    EvacuationController(LineSpeeds lines, Evacuations evacuations, EvacuationJobs jobs) {
+        this.jobs = jobs;
         this.lines = lines;
         this.evacuations = evacuations;
     }
@@ -53,7 +56,7 @@ public class EvacuationController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "name the target to evacuate and the destination target");
         }
-        return answer(evacuations.set(RequestNamespace.qualify(wanted.target()),
+        return answer(jobs.set(RequestNamespace.qualify(wanted.target()),
                 new Evacuation(RequestNamespace.qualify(wanted.to()), Boolean.TRUE.equals(wanted.paused()))), null);
     }
 
@@ -61,7 +64,7 @@ public class EvacuationController {
     @Delete("/{target}")
     @Needs(Role.OPERATOR)
     void stop(@PathVariable String target) throws TierException, ObjectStoreException {
-        evacuations.stop(RequestNamespace.qualify(target));
+        jobs.stop(RequestNamespace.qualify(target));
     }
 
     private EvacuationAnswer answer(Evacuations.Look look, @Nullable String to) {

@@ -25,11 +25,8 @@ import io.spillway.cluster.api.job.JobOrder;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.engine.RegistryDirectory;
-import io.spillway.cluster.upkeep.Balancer;
-import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.cluster.upkeep.Job;
-import io.spillway.cluster.upkeep.Repair;
-import io.spillway.cluster.upkeep.Verification;
+import io.spillway.cluster.upkeep.UpkeepJobs;
 import io.spillway.membership.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 @Requires(beans = ClusterMembership.class)
 @ExecuteOn(TaskExecutors.BLOCKING)
 class JobController {
-    private static final List<String> JOBS = List.of(Repair.NAME, Verification.NAME, Balancer.NAME, EncryptionJob.NAME);
 
     private final ClusterMembership nodes;
 
@@ -49,7 +45,7 @@ class JobController {
     @Get
     @Needs(Role.VIEWER)
     List<JobAnswer> jobs() {
-        return JOBS.stream().map(this::job).toList();
+        return nodes.cluster().upkeep().ids().stream().map(this::job).toList();
     }
 
     private JobAnswer job(String name) {
@@ -58,7 +54,7 @@ class JobController {
         Map<NodeId, Job.Progress> runs = new HashMap<>(Job.progress(directory, name));
         // Of this node it is known to the second.
         runs.put(nodes.self(),
-                own.jobs().get(name));
+                own.upkeep().progress().get(name));
         JobOrder order = JobOrder.of(directory.texts(), name);
         return new JobAnswer(name, order.isPaused(), order.bytesPerSecond(), runs.entrySet().stream()
                 .filter(run -> !run.getValue().reason().isEmpty() && !own.conscience().isGone(run.getKey()))
@@ -71,19 +67,18 @@ class JobController {
     @Post("/{name}")
     @Needs(Role.OPERATOR)
     JobAnswer order(@PathVariable String name, @Body Wish wish) throws ObjectStoreException {
-        if (!JOBS.contains(name)) {
+        UpkeepJobs upkeep = nodes.cluster().upkeep();
+        if (!upkeep.ids().contains(name)) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
-                    "there is no job " + name + "; there are " + String.join(", ", JOBS));
+                    "there is no job " + name + "; there are " + String.join(", ", upkeep.ids()));
         }
         if (wish.bytesPerSecond() != null && wish.bytesPerSecond() < 0) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "bytesPerSecond is " + wish.bytesPerSecond() + "; write 0 for the default, or more");
         }
-        RegistryDirectory directory = nodes.cluster().registry();
-        JobOrder now = JobOrder.of(directory.texts(), name);
-        new JobOrder(wish.paused() == null ? now.isPaused() : wish.paused(),
-                wish.bytesPerSecond() == null ? now.bytesPerSecond() : wish.bytesPerSecond())
-                .store(directory.texts(), name);
+        JobOrder now = upkeep.find(name).orElseThrow();
+        upkeep.order(name, wish.paused() == null ? now.isPaused() : wish.paused(),
+                wish.bytesPerSecond() == null ? now.bytesPerSecond() : wish.bytesPerSecond());
         return job(name);
     }
 

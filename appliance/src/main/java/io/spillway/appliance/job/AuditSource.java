@@ -6,9 +6,11 @@ import java.util.Optional;
 import io.micronaut.context.BeanProvider;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.job.JobOrder;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.tier.audit.AuditJobs;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.engine.TieringEngine;
 import jakarta.inject.Singleton;
@@ -35,14 +37,16 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
 
     private JobView view(AuditReport report) {
         String target = NamespaceName.local(report.target());
+        AuditJobs jobs = engine.auditor().jobs();
+        Optional<JobOrder> order = jobs.find(AuditJobs.id(report.target()));
         JobView view = new JobView("audit:" + target, "audit", "target " + target,
-                engine.auditor().isPaused(report.target())
+                order.filter(JobOrder::isPaused).isPresent()
                         ? JobState.PAUSED
                         : report.over() ? JobState.DONE : JobState.RUNNING)
                 .begun(report.began().orElseThrow()).done(report.count(AuditReport.Figure.OBJECTS), "remote object")
-                .problem(report.waits()).pausable(paused -> {
+                .problem(order.flatMap(JobOrder::problem).or(report::waits)).pausable(paused -> {
                     node.get().registry().levels().require(FormatLevel.V25, "pausing an audit");
-                    engine.auditor().pause(report.target(), paused);
+                    jobs.order(AuditJobs.id(report.target()), paused, 0);
                 });
         report.troubles().forEach(trouble -> view.failures(trouble.objects(),
                 "remote objects that are " + JobView.name(trouble.cause())));

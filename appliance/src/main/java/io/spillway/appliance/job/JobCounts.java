@@ -17,9 +17,8 @@ public final class JobCounts {
     private final List<JobSource> sources;
 
     JobCounts(List<JobSource> sources) {
-        // The state of these two is read from all buckets, which is too much for a scrape.
-        this.sources = sources.stream()
-                .filter(source -> !(source instanceof EvacuationSource || source instanceof PolicyRunSource)).toList();
+        // Their state is read from all buckets, which is too much for a scrape.
+        this.sources = sources.stream().filter(source -> !(source instanceof PolicyRunSource)).toList();
     }
 
     /** By kind and state, with zeros. A kind that cannot be read is left out. */

@@ -83,7 +83,7 @@ final class JobView {
     }
 
     JobView begun(Instant time) {
-        begun = time;
+        begun = time.equals(Instant.EPOCH) ? null : time;
         return this;
     }
 

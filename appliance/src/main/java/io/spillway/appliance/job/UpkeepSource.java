@@ -11,11 +11,11 @@ import io.spillway.cluster.api.job.JobOrder;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
 import io.spillway.cluster.upkeep.Balancer;
 import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
+import io.spillway.cluster.upkeep.UpkeepJobs;
 import io.spillway.cluster.upkeep.Verification;
 import io.spillway.membership.ClusterMembership;
 import jakarta.inject.Singleton;
@@ -35,12 +35,13 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
 
     @Override
     public List<JobView> list(NamespaceName namespace) {
-        return nodes.cluster().jobs().entrySet().stream().map(job -> view(job.getKey(), job.getValue())).toList();
+        return nodes.cluster().upkeep().progress().entrySet().stream().map(job -> view(job.getKey(), job.getValue()))
+                .toList();
     }
 
     private JobView view(String name, Job.Progress here) {
-        RegistryDirectory directory = nodes.cluster().registry();
-        JobOrder order = JobOrder.of(directory.texts(), name);
+        UpkeepJobs upkeep = nodes.cluster().upkeep();
+        JobOrder order = upkeep.find(name).orElseThrow();
         boolean repairs = name.equals(Repair.NAME);
         List<Job.Progress> runs = repairs ? nodes.cluster().repair().counted().stream().toList() : runs(name, here);
         ToLongFunction<String> sum = what -> runs.stream().mapToLong(run -> run.count(what)).sum();
@@ -60,9 +61,8 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
                 .failures(sum.applyAsLong(Job.UNREAD), "buckets that could not be read")
                 .failures(sum.applyAsLong(EncryptionJob.VERSIONED), "unencrypted versions in versioned buckets")
                 .failures(sum.applyAsLong(EncryptionJob.TIERED), "tiered objects without server-side encryption")
-                .pausable(paused -> new JobOrder(paused, order.bytesPerSecond()).store(directory.texts(), name))
-                .limit(order.bytesPerSecond(),
-                        rate -> new JobOrder(order.isPaused(), rate).store(directory.texts(), name));
+                .problem(order.problem()).pausable(paused -> upkeep.order(name, paused, order.bytesPerSecond()))
+                .limit(order.bytesPerSecond(), rate -> upkeep.order(name, order.isPaused(), rate));
         runs.stream().map(Job.Progress::begun).max(Comparator.naturalOrder())
                 .ifPresent(begun -> view.begun(begun).done(sum.applyAsLong(Repair.EXAMINED),
                         name.equals(EncryptionJob.NAME) ? "object" : "chunk"));

@@ -125,7 +125,7 @@ public final class StateMetrics {
         Map<Tags, Number> states = new LinkedHashMap<>();
         sources.jobCounts().get().forEach(
                 (labels, count) -> states.put(Tags.of("kind", labels.getFirst(), "state", labels.getLast()), count));
-        gauge("jobs", "Open and remembered jobs, without policy runs and evacuations. Only the leader reports them.",
+        gauge("jobs", "Open and remembered jobs, without policy runs. Only the leader reports them.",
                 states);
         gauge("alarms", "Active alarms, by kind of subject.", alarms());
         gauge("tier.rate.limit.bytes",

@@ -50,6 +50,7 @@ import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.target.MountMonitor;
+import io.spillway.tiering.target.admin.EvacuationJobs;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
 public final class Appliance implements AutoCloseable {
@@ -62,7 +63,7 @@ public final class Appliance implements AutoCloseable {
             ClusterNode.class, UsageCounter.class, SealedAccessKeys.class, AdminKeys.class, MasterKeyRotation.class,
             ReadCache.class, ServiceAlarms.class, MountMonitor.class,
             PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, Insights.class, BackupScheduler.class,
-            Webhooks.class, Alerts.class,
+            EvacuationJobs.class, Webhooks.class, Alerts.class,
             TransferRequests.class, TransferActivity.class,
             SiteHistory.class, Statistics.class, Invoker.class);
     private static final List<Class<?>> PORTS = List.of(S3Gateway.class, SwiftFactory.SwiftPort.class,
@@ -88,6 +89,7 @@ public final class Appliance implements AutoCloseable {
         context.getBean(TieringEngine.class).start();
         context.getBean(PolicyScheduler.class).start();
         context.getBean(BackupScheduler.class).start();
+        context.getBean(EvacuationJobs.class).start();
         context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
         context.getBean(TransferRequests.class).jobs().start();
         context.getBean(FunctionTriggers.class).start();

@@ -64,7 +64,8 @@ final class MetricsFactory {
         return shutdown.add("metrics",
                 new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
                         statistics, backups, webhooks, alerts, keys, transfers.jobs(),
-                        cluster::jobs, () -> directory.leads() ? jobs.get().count(directory.namespaces()) : Map.of(),
+                        cluster.upkeep()::progress,
+                        () -> directory.leads() ? jobs.get().count(directory.namespaces()) : Map.of(),
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
                         namespace -> pairs.find(namespace).flatMap(SitePair::lag), directory.namespaces(),
                         directory.levels(), clock)).withCache(cache)

@@ -8,6 +8,7 @@ import io.spillway.appliance.admin.CacheController;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.job.JobHistory;
+import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
@@ -22,6 +23,7 @@ import io.spillway.tiering.target.MountMonitor;
 import io.spillway.tiering.target.OpenTargets;
 import io.spillway.tiering.target.TargetBudget;
 import io.spillway.tiering.target.TargetProviders;
+import io.spillway.tiering.target.admin.EvacuationJobs;
 import io.spillway.tiering.target.admin.Evacuations;
 import io.spillway.tiering.target.admin.TargetAdministration;
 import io.spillway.tiering.target.admin.TargetReferences;
@@ -101,8 +103,13 @@ final class TargetFactory {
 
     @Singleton
     Evacuations evacuations(TargetAdministration administration, PolicyRegistry policies, TieringEngine engine) {
-        return new Evacuations(administration, policies, directory.candidates(), directory.remoteObjects(), engine,
-                new JobHistory(directory.texts(), directory.levels()));
+        return new Evacuations(administration, policies, directory.candidates(), directory.remoteObjects(), engine);
+    }
+
+    @Singleton
+    EvacuationJobs evacuationJobs(Evacuations evacuations) {
+        return shutdown.add("evacuations", new EvacuationJobs(evacuations,
+                new JobRunner.Host(new JobHistory(directory.texts(), directory.levels()), directory::leads, clock)));
     }
 
     @Singleton

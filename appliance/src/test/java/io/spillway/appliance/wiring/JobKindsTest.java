@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Set;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobContract;
 import io.spillway.cluster.api.job.JobRunner;
+import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -20,9 +22,15 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.cluster.upkeep.UpkeepJobs;
+import io.spillway.cluster.upkeep.Verification;
 import io.spillway.functions.trigger.Batches;
+import io.spillway.line.pace.Ticker;
+import io.spillway.tier.audit.AuditJobs;
 import io.spillway.tier.recall.RecallSelection;
+import io.spillway.tier.target.Targets.Evacuation;
 import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.target.admin.EvacuationJobs;
 import io.spillway.transfer.TransferRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,6 +119,100 @@ class JobKindsTest {
         @Override
         public boolean hasWorked() throws Exception {
             return object().target().isEmpty();
+        }
+    }
+
+    @Nested
+    class Evacuations implements JobContract {
+        private EvacuationJobs jobs;
+
+        @BeforeEach
+        void moveOut() throws Exception {
+            tier.targets().add(new TargetRequest("other", "directory",
+                    Map.of("path", folder.resolve("other").toString()), Map.of()));
+            tier.engine().move(bucket, KEY, object().generation().version(), "cold");
+            assertThat(tier.engine().settle("none", Instant.now(), Duration.ofMinutes(2))).isTrue();
+            // The engine can move nothing until the job has begun to wait for it.
+            Path away = Files.move(folder.resolve("cold"), folder.resolve("away"));
+            Ticker returnsTheTarget = new Ticker() {
+                @Override
+                public long nanos() {
+                    return System.nanoTime();
+                }
+
+                @Override
+                public void park(long nanos) {
+                    var _ = away.toFile().renameTo(folder.resolve("cold").toFile());
+                    tier.engine().retry("cold");
+                    Ticker.super.park(nanos);
+                }
+            };
+            jobs = new EvacuationJobs(tier.evacuations(),
+                    new JobRunner.Host(site.node.engine().texts(), () -> true, InstantSource.system(),
+                            returnsTheTarget));
+        }
+
+        @Override
+        public void afterItsWork(String id) throws Exception {
+            assertThat(jobs.control(id, JobAction.CANCEL).state()).isEqualTo(JobState.DONE);
+            assertThat(tier.targets().evacuation(id)).as("the target takes objects again").isEmpty();
+        }
+
+        @Test
+        void anOrderOfFormat24BecomesAJob() throws Exception {
+            var _ = tier.evacuations().set("cold", new Evacuation("other", true));
+            assertThat(jobs.list()).extracting(EvacuationJobs.Progress::state).containsExactly(JobState.PAUSED);
+        }
+
+        @Override
+        public JobRunner<?> runner() {
+            return jobs;
+        }
+
+        @Override
+        public String create() throws Exception {
+            return jobs.set("cold", new Evacuation("other", false)).target();
+        }
+
+        @Override
+        public boolean hasWorked() throws Exception {
+            return object().target().equals(Optional.of("other"));
+        }
+    }
+
+    @Nested
+    class Audits implements JobContract {
+        @Override
+        public JobRunner<?> runner() {
+            return tier.engine().auditor().jobs();
+        }
+
+        @Override
+        public String create() throws Exception {
+            return AuditJobs.id(tier.engine().auditor().ask("cold").orElseThrow().target());
+        }
+
+        @Override
+        public boolean hasWorked() throws Exception {
+            return tier.engine().auditor().reports().getFirst().ended().isPresent();
+        }
+    }
+
+    @Nested
+    class Upkeep implements JobContract {
+        @Override
+        public UpkeepJobs runner() {
+            return site.node.upkeep();
+        }
+
+        @Override
+        public String create() {
+            return Verification.NAME;
+        }
+
+        @Override
+        public boolean hasWorked() {
+            return runner().progress().get(Verification.NAME).ended().isPresent();
         }
     }
 

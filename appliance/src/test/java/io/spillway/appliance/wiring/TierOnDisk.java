@@ -67,6 +67,7 @@ import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.store.AccountAuthoriser;
+import io.spillway.cluster.upkeep.UpkeepJobs;
 import io.spillway.cluster.view.NodeView;
 import io.spillway.functions.registry.FunctionCatalog;
 import io.spillway.functions.trigger.FunctionTriggers;
@@ -307,6 +308,10 @@ public final class TierOnDisk implements AutoCloseable {
                 (_, _, _, _) -> {
                     throw new AssertionError("these tests deploy no function");
                 }, cluster, beans.getBean(ClusterMembership.class), beans.getBean(AlarmBook.class), clock, parts);
+    }
+
+    public UpkeepJobs upkeep() {
+        return cluster.upkeep();
     }
 
     ClusterNode cluster() {

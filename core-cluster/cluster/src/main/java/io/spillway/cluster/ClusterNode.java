@@ -8,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,12 +65,12 @@ import io.spillway.cluster.store.VersionRewrites;
 import io.spillway.cluster.tiered.ReadCache;
 import io.spillway.cluster.upkeep.Balancer;
 import io.spillway.cluster.upkeep.EncryptionJob;
-import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.LocalCollector;
 import io.spillway.cluster.upkeep.Marks;
 import io.spillway.cluster.upkeep.OrphanSweep;
 import io.spillway.cluster.upkeep.OtherNodes;
 import io.spillway.cluster.upkeep.Repair;
+import io.spillway.cluster.upkeep.UpkeepJobs;
 import io.spillway.cluster.upkeep.Verification;
 import io.spillway.cluster.upkeep.VolumeSweeper;
 import org.slf4j.Logger;
@@ -87,11 +86,9 @@ public final class ClusterNode implements AutoCloseable {
     private static final Duration NOTES_EVERY = Duration.ofMinutes(1);
     /** Looking costs one read of the work index, so deleted bytes soon make room. */
     public static final Duration COLLECT_EVERY = Duration.ofSeconds(10);
-    /** Looks whether there is anything to do. */
-    private static final Duration REPAIR_EVERY = Duration.ofSeconds(2);
+
     private static final Duration GROUPS_EVERY = Duration.ofSeconds(1);
-    private static final Duration BALANCE_EVERY = Duration.ofSeconds(30);
-    private static final Duration VERIFY_EVERY = Duration.ofMinutes(1);
+    private static final Duration INDEX_EVERY = Duration.ofSeconds(30);
     private static final Duration DOUBTS_EVERY = Duration.ofSeconds(10);
     private static final Duration FORGET_EVERY = Duration.ofMinutes(1);
     private static final Duration DRIVE_ON_EVERY = Duration.ofMinutes(1);
@@ -113,10 +110,10 @@ public final class ClusterNode implements AutoCloseable {
     private final LocalChunks localChunks;
     private final LocalCollector collector;
     private final Repair repair;
-    private final Balancer balancer;
+    private final UpkeepJobs upkeep;
     private final VersionRewrites rewrites;
     private final Salvages salvages;
-    private final EncryptionJob encryptionJob;
+
     private final Verification verification;
     private final ArrivingChunks arriving;
     private final RestoreLosses restoreLosses;
@@ -215,7 +212,7 @@ public final class ClusterNode implements AutoCloseable {
         conscience.marked(Marks.of(directory));
         NodeId self = configuration.identity().node();
         repair = new Repair(directory, conscience, storage.policies(), self, around.clock(), around.random());
-        balancer = new Balancer(directory, conscience, storage.policies(), self, around.clock(), around.random());
+
         verification = new Verification(directory, conscience, repair, self, services.verifyEvery(), around.clock());
         var encryption = new ObjectEncryption(directory, around.encryption());
         Authoriser quotas = new QuotaCheck(clients, directory, collector::stillRead);
@@ -223,7 +220,10 @@ public final class ClusterNode implements AutoCloseable {
         readers = remote -> new ClusterObjectStore(local.reading(remote), around.authoriser(), notes, encryption)
                 .storedBytes();
         rewrites = new VersionRewrites(local, quotas, encryption);
-        encryptionJob = new EncryptionJob(directory, encryption, rewrites, self, around.clock());
+        upkeep = new UpkeepJobs(directory.texts(), around.clock(), conscience, repair, verification,
+                new Balancer(directory, conscience, storage.policies(), self, around.clock(), around.random()),
+                new EncryptionJob(directory, encryption, rewrites, self, around.clock()),
+                around.encryption().existing());
         localChunks = new RecalledChunks(local);
         arriving = closing.opened(new ArrivingChunks(local, directory.stream()));
         groupBalancer = new GroupBalancer(directory, () -> Marks.conditions(conscience), services.replaceAfter());
@@ -231,16 +231,12 @@ public final class ClusterNode implements AutoCloseable {
         restoreLosses = new RestoreLosses(directory.texts(), configuration.directory());
         readRestoreLosses();
         sweeper = new VolumeSweeper(directory.texts());
-        List<PeriodicTask> tasks = new ArrayList<>(maintenance(storage, notes));
-        if (around.encryption().existing()) {
-            tasks.add(onLeader(EncryptionJob.NAME, COLLECT_EVERY, encryptionJob::runIfDue));
-        }
+        List<PeriodicTask> tasks = maintenance(storage, notes);
         closing.opened(() -> PeriodicTask.drain(tasks, STOP_TIMEOUT));
         tasks.forEach(PeriodicTask::start);
+        closing.opened(upkeep).start();
         closing.opened(sweeper);
         closing.opened(repair);
-        closing.opened(balancer);
-        closing.opened(encryptionJob);
         closing.opened(verification);
         salvages = closing.opened(new Salvages(directory, local, configuration.directory().resolveSibling("salvage")));
     }
@@ -298,13 +294,10 @@ public final class ClusterNode implements AutoCloseable {
         });
     }
 
-    /** The tasks may overlap: only repair, verification and the sweep walk the volumes, and they must not delay the rest. */
+    /** The tasks may overlap: only the sweep walks the volumes, and it must not delay the rest. */
     private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage, ReadNotes notes) {
         return List.of(PeriodicTask.diskBound("note reads", NOTES_EVERY, () -> notes.flush(directory)),
-                PeriodicTask.diskBound(Repair.NAME, REPAIR_EVERY, repair::runIfDue),
-                onLeader("index chunks", BALANCE_EVERY, repair::indexBuckets),
-                PeriodicTask.diskBound(Balancer.NAME, BALANCE_EVERY, balancer::runIfDue),
-                PeriodicTask.diskBound(Verification.NAME, VERIFY_EVERY, verification::runIfDue),
+                onLeader("index chunks", INDEX_EVERY, repair::indexBuckets),
                 onGroupLeaders("collect garbage", COLLECT_EVERY, collector::run),
                 PeriodicTask.diskBound("replace damaged copies", DOUBTS_EVERY, verification::lookAtDoubts),
                 onLeader("forget old damage", FORGET_EVERY, verification::forgetOldDamage),
@@ -391,14 +384,8 @@ public final class ClusterNode implements AutoCloseable {
         return repair;
     }
 
-    /** The progress of this node's background jobs, by name, in the order in which they are shown. */
-    public Map<String, Job.Progress> jobs() {
-        Map<String, Job.Progress> jobs = new LinkedHashMap<>();
-        jobs.put(Repair.NAME, repair.progress());
-        jobs.put(Verification.NAME, verification.progress());
-        jobs.put(Balancer.NAME, balancer.progress());
-        jobs.put(EncryptionJob.NAME, encryptionJob.progress());
-        return jobs;
+    public UpkeepJobs upkeep() {
+        return upkeep;
     }
 
     /** Reads all chunk files in turn. */

@@ -5,7 +5,6 @@ import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-import io.spillway.cluster.api.job.JobOrder;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.registry.KeptTexts;
@@ -35,12 +34,4 @@ public record AuditPorts(RemoteObjects objects, Candidates candidates, Transitio
         TargetCircuitBreaker breaker, AlarmBook alarms,
         ArchiveRestores restores, TargetWatch watch,
         ClusterId cluster, Path scratch, KeptTexts texts, BooleanSupplier ourTurn, InstantSource time,
-        RandomGenerator random) {
-    static String job(String target) {
-        return "audit:" + target;
-    }
-
-    boolean isPaused(String target) {
-        return JobOrder.of(texts, job(target)).isPaused();
-    }
-}
+        RandomGenerator random) {}

@@ -52,6 +52,10 @@ public record AuditReport(String target, boolean over, Optional<Instant> began, 
         }
     }
 
+    AuditReport waiting(String why) {
+        return new AuditReport(target, over, began, ended, Optional.of(why), figures, examples, troubles);
+    }
+
     public long count(Figure figure) {
         return figures.getOrDefault(figure, 0L);
     }

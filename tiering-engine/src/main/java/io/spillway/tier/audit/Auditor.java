@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /** Audits each target when its time has come or somebody asks, one after the other, and raises an alarm for each cause. */
 public final class Auditor {
     /** How late an audit by the clock may be; one that was cut short goes on as soon. */
-    private static final Duration LOOK = Duration.ofMinutes(10);
+    static final Duration LOOK = Duration.ofMinutes(10);
     private static final int ROWS = 500;
     private static final String NAME = "audit/";
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
@@ -48,24 +47,23 @@ public final class Auditor {
     private final Duration longestUpload;
     private final Map<String, AuditState> states = new ConcurrentHashMap<>();
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
-    private final Semaphore wake = new Semaphore(0);
+    private final AuditJobs jobs;
     private final AuditAlarms alarms;
     /** Targets whose last audit met a fault. */
     private final Set<String> stopped = new HashSet<>();
-    private boolean looked;
+    /** Targets whose stored findings have raised their alarms. */
+    private final Set<String> told = ConcurrentHashMap.newKeySet();
 
     public Auditor(AuditPorts ports, AuditSettings settings, Duration longestUpload) {
         this.ports = ports;
         this.settings = settings;
         this.longestUpload = longestUpload;
         this.alarms = new AuditAlarms(ports.alarms(), ports.cluster());
+        this.jobs = new AuditJobs(this, ports);
     }
 
-    /** Until something may be due, or somebody asks. */
-    public void rest() throws InterruptedException {
-        if (wake.tryAcquire(LOOK.toMillis(), TimeUnit.MILLISECONDS)) {
-            wake.drainPermits();
-        }
+    public AuditJobs jobs() {
+        return jobs;
     }
 
     /**
@@ -82,20 +80,14 @@ public final class Auditor {
             if (asked.add(target) && (state.isOver() || !state.isLook())) {
                 begin(state);
             }
-            wake.release();
+            jobs.wake(AuditJobs.id(target));
             return Optional.of(report(state, target));
         }
         return Optional.empty();
     }
 
-    /** A paused audit stops within a thousand objects, and none begins. */
-    public void pause(String target, boolean paused) throws ObjectStoreException {
-        new JobOrder(paused, 0).store(ports.texts(), AuditPorts.job(target));
-        wake.release();
-    }
-
-    public boolean isPaused(String target) {
-        return ports.isPaused(target);
+    private boolean isPaused(String target) {
+        return JobOrder.of(ports.texts(), AuditJobs.id(target)).isPaused();
     }
 
     private void begin(AuditState state) {
@@ -108,7 +100,10 @@ public final class Auditor {
 
     /** One that was asked for is not over before it has begun. */
     private AuditReport report(AuditState state, String target) {
-        return state.report(asked.contains(target));
+        AuditReport report = state.report(asked.contains(target));
+        return report.over() || !isPaused(target)
+                ? report
+                : report.waiting("it is paused; spillway job resume continues it");
     }
 
     /** How the audits of all targets stand, by name. */
@@ -195,17 +190,39 @@ public final class Auditor {
     }
 
     /** Makes the audits that are due, or asked for, in this thread. The first look tells what is known: a start has enough to do. */
-    public synchronized void look() throws ObjectStoreException, InterruptedException {
+    public void look() throws ObjectStoreException, InterruptedException {
         for (String name : ports.targets().names()) {
-            Optional<Target> target = ports.targets().find(name);
-            if (target.isPresent()) {
-                look(target.get(), state(target.get()));
-            }
+            look(name, () -> isPaused(name));
         }
-        looked = true;
     }
 
-    private void look(Target target, AuditState state) throws ObjectStoreException, InterruptedException {
+    synchronized void look(String name, BooleanSupplier stopped) throws ObjectStoreException, InterruptedException {
+        Optional<Target> target = ports.targets().find(name);
+        if (target.isPresent()) {
+            look(target.get(), state(target.get()), stopped);
+        }
+    }
+
+    /** Brings the alarms up to date where no pass does: after a start or a change of leader, and while an audit is paused. */
+    public void tellFindings() throws ObjectStoreException {
+        for (String name : ports.targets().names()) {
+            Optional<Target> target = ports.targets().find(name).filter(_ -> !told.contains(name) || isPaused(name));
+            if (target.isPresent()) {
+                AuditState state = state(target.get());
+                state.troubles(troubles(name, state));
+                tell(name, state);
+            }
+        }
+    }
+
+    private void tell(String target, AuditState state) {
+        AuditReport report = report(state, target);
+        alarms.tell(target, report.troubles(), report);
+        told.add(target);
+    }
+
+    private void look(Target target, AuditState state, BooleanSupplier stopped)
+            throws ObjectStoreException, InterruptedException {
         if (asked.contains(target.name()) && state.isOver()) {
             begin(state);
         }
@@ -215,10 +232,9 @@ public final class Auditor {
             // Whoever asks for it may just have mended the target.
             ports.breaker().retry(target.name());
         }
-        boolean audits = wanted || (looked && isDue(state));
-        Optional<String> waits = audits ? audit(target, state) : Optional.empty();
-        List<Trouble> troubles = troubles(target.name(), state);
-        state.troubles(troubles);
+        boolean audits = wanted || (told.contains(target.name()) && isDue(state));
+        Optional<String> waits = audits ? audit(target, state, stopped) : Optional.empty();
+        state.troubles(troubles(target.name(), state));
         if (audits) {
             // Whoever waits for the end reads the troubles then.
             if (waits.isPresent()) {
@@ -229,7 +245,7 @@ public final class Auditor {
             }
             keep(target, state);
         }
-        alarms.tell(target.name(), troubles, report(state, target.name()));
+        tell(target.name(), state);
     }
 
     /** What is wrong now with remote objects that versions need, by cause; what is needed no more is forgotten. */
@@ -292,16 +308,15 @@ public final class Auditor {
     }
 
     /** Answers why it does not go on; empty at its end. */
-    private Optional<String> audit(Target target, AuditState state) throws InterruptedException {
-        if (isPaused(target.name())) {
-            return Optional.of(TargetAudit.PAUSED);
-        }
+    private Optional<String> audit(Target target, AuditState state, BooleanSupplier interrupted)
+            throws InterruptedException {
         state.continues();
         if (!ports.breaker().admits(target)) {
             return Optional.of("target " + target.name() + " is paused");
         }
         try {
-            new TargetAudit(ports, target, state, settings, longestUpload, () -> keep(target, state)).run();
+            new TargetAudit(ports, target, state, settings, longestUpload, () -> keep(target, state), interrupted)
+                    .run();
             ports.breaker().answered(target);
             goesOn(target);
             return Optional.empty();
@@ -334,6 +349,7 @@ public final class Auditor {
     /** Another node may have gone on with the audits since this one knew how they stand. */
     public void forget() {
         states.clear();
+        told.clear();
     }
 
     private AuditState state(Target target) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * those with the oldest proofs better. Nothing is believed of a listing alone.
  */
 final class TargetAudit {
-    static final String PAUSED = "it is paused; spillway job resume continues it";
+
     /** After so many keys, what was found is written down, and others get their turn. */
     private static final int STRETCH = 1000;
     private static final Duration KEPT_EVERY = Duration.ofMinutes(1);
@@ -72,6 +73,7 @@ final class TargetAudit {
     private final Instant settled;
     private final Map<ContainerRef, List<Note>> notes = new HashMap<>();
     private final Keeping keeping;
+    private final BooleanSupplier stopped;
     private Budget.Aim aim = new Budget.Aim(Long.MIN_VALUE, 0);
     private long keptNanos = System.nanoTime();
 
@@ -82,7 +84,7 @@ final class TargetAudit {
 
     /** @param longestUpload an object that came later than this ago is not taken for nobody's */
     TargetAudit(AuditPorts ports, Target target, AuditState state, AuditSettings settings, Duration longestUpload,
-            Keeping keeping) throws CloudException {
+            Keeping keeping, BooleanSupplier stopped) throws CloudException {
         this.ports = ports;
         this.target = target;
         this.state = state;
@@ -94,6 +96,7 @@ final class TargetAudit {
                         .ifPresent(_ -> state.add(Figure.LOCKED, stored.key().value())));
         this.settled = now().minus(longestUpload);
         this.keeping = keeping;
+        this.stopped = stopped;
     }
 
     /**
@@ -214,8 +217,8 @@ final class TargetAudit {
             keeping.keep();
             keptNanos = System.nanoTime();
         }
-        if (ports.isPaused(target.name())) {
-            throw new CutShortException(PAUSED);
+        if (stopped.getAsBoolean()) {
+            throw new CutShortException("it was interrupted, and continues from here");
         }
         if (!ports.targets().names().contains(target.name())) {
             throw new CutShortException("target " + target.name() + " was removed, or taken over by the other site");

@@ -96,9 +96,10 @@ public final class TieringEngine implements AutoCloseable {
         tasks = List.of(whenWoken("tiering", this::round, this::restUntilWoken),
                 whenWoken("tiering-watch", () -> {
                     onRoot(parts.brakes()::look).run();
+                    onRoot(parts.auditor()::tellFindings).run();
                     parts.watch().look();
                 }, () -> parts.watch().rest(transitions::standStill)),
-                whenWoken("tiering-audit", onRoot(parts.auditor()::look), parts.auditor()::rest),
+
                 PeriodicTask.diskBound("tiering-garbage", interval, onLeader(this::beginToCollect)),
                 PeriodicTask.of("tiering-restores", interval, onLeader(onRoot(this::checkRestores))),
                 PeriodicTask.of("tiering-groups", Duration.ofSeconds(1), engines::coordinate),
@@ -107,6 +108,7 @@ public final class TieringEngine implements AutoCloseable {
                 PeriodicTask.of("tiering-retention", interval, onLeader(parts.retention()::look)));
         tasks.forEach(PeriodicTask::startNow);
         parts.jobs().start();
+        parts.auditor().jobs().start();
     }
 
     /** Looks once at all open work, and begins what can be done. */
@@ -374,6 +376,7 @@ public final class TieringEngine implements AutoCloseable {
             PeriodicTask.drain(tasks, CLOSING);
             parts.collector().end(CLOSING);
             parts.jobs().close();
+            parts.auditor().jobs().close();
             if (!transitions.awaitQuiet(CLOSING)) {
                 LOG.info("moves are still running; they resume after the next start");
             }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Moves chunks from this node's fuller volumes to emptier ones with the same slots, until their utilisation differs by less than five
  * points. Utilisation comes from the reverse directory, since free space lags behind a move until garbage is collected.
  */
-public final class Balancer implements AutoCloseable {
+public final class Balancer {
     /** Its name for operators. */
     public static final String NAME = "balance";
     /** In {@link Job.Progress#counts}: the bytes that were moved. */
@@ -53,7 +53,7 @@ public final class Balancer implements AutoCloseable {
     private final Conscience conscience;
     private final RepairPlanner planner;
     private final ChunkRepairer repairer;
-    private final Job job;
+    final Job job;
     private String state = "";
     private Instant next = Instant.MIN;
 
@@ -211,9 +211,4 @@ public final class Balancer implements AutoCloseable {
         }
     }
 
-    /** Ends the run that goes on. */
-    @Override
-    public void close() {
-        job.close();
-    }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * backups and the secondary site rely on the stored bytes of a version ID never changing. It only counts tiered plaintext,
  * because a recall costs money.
  */
-public final class EncryptionJob implements AutoCloseable {
+public final class EncryptionJob {
     public static final String NAME = "encrypt";
     /** Counts of plaintext versions that no later run encrypts unless the operator acts. */
     public static final String VERSIONED = "versioned";
@@ -45,7 +46,7 @@ public final class EncryptionJob implements AutoCloseable {
     private final ObjectEncryption encryption;
     private final VersionRewrites rewrites;
     private final InstantSource clock;
-    private final Job job;
+    final Job job;
     private Instant next = Instant.MIN;
 
     public EncryptionJob(ChunkDirectory directory, ObjectEncryption encryption, VersionRewrites rewrites, NodeId self,
@@ -64,7 +65,8 @@ public final class EncryptionJob implements AutoCloseable {
 
     /** Runs after each start of the node, and then daily. */
     public synchronized void runIfDue() throws InterruptedException {
-        if (!clock.instant().isBefore(next) && directory.levels().current().isAtLeast(FormatLevel.V24)
+        if (!clock.instant().isBefore(next) && directory.leads()
+                && directory.levels().current().isAtLeast(FormatLevel.V24)
                 && job.run("plaintext", new Pass())) {
             next = clock.instant().plus(REPEAT);
         }
@@ -79,11 +81,15 @@ public final class EncryptionJob implements AutoCloseable {
                     || encryption.choose(container.get(), Encryption.Request.NONE).isEmpty()) {
                 return true;
             }
+            Job.Progress before = job.state();
             var request = new VersionListRequest("", "", "", Optional.empty(), Job.PAGE);
             while (true) {
                 VersionListing page = directory.versions(ref, request);
                 for (VersionListing.Entry entry : page.entries()) {
                     if (!job.mayGoOn(this)) {
+                        // The next pass examines this bucket from its start.
+                        Stream.of("examined", "waiting", VERSIONED, TIERED)
+                                .forEach(what -> job.count(what, before.count(what) - job.state().count(what)));
                         return false;
                     }
                     examine(container.get(), entry);
@@ -135,8 +141,4 @@ public final class EncryptionJob implements AutoCloseable {
                         location -> location instanceof Location.Local || location instanceof Location.Inline);
     }
 
-    @Override
-    public void close() {
-        job.close();
-    }
 }

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.job.JobOrder;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.SharedState;
 import io.spillway.cluster.directory.engine.ChunkDirectory;
@@ -28,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Long work of this node that walks the containers and visits some of their metachunks. An operator can pause it on all nodes, and say how
- * fast it may be. How far it is stands in the directory, so it goes on there after a restart.
+ * Long work of this node that walks the containers and visits some of their metachunks. {@link UpkeepJobs} runs and
+ * controls it. Its cursor is stored in the directory, so it continues there after a restart.
  */
 public final class Job implements AutoCloseable {
     /** In {@link Progress#counts}: buckets that could not be read. Whatever else was counted lacks theirs. */
@@ -49,10 +50,12 @@ public final class Job implements AutoCloseable {
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
     private volatile Progress progress;
     private Progress saved;
-    private volatile JobOrder order = JobOrder.FREE;
+    /** The operator's rate limit when the last walk began. */
+    private volatile long ordered;
     private long kept = System.nanoTime() - KEEP_EVERY.toNanos();
     private long looked = System.nanoTime() - Duration.ofMinutes(1).toNanos();
-    private final Throttle throttle = new Throttle(Ticker.SYSTEM);
+    private final Throttle betweenPasses = new Throttle(Ticker.SYSTEM);
+    private volatile Throttle throttle = betweenPasses;
     private volatile long usual;
 
     /**
@@ -194,6 +197,7 @@ public final class Job implements AutoCloseable {
      * @return whether it came to the end
      */
     boolean run(String reason, Visitor visitor) throws InterruptedException {
+        ordered = JobOrder.of(directory.texts(), name).bytesPerSecond();
         if (progress.ended.isPresent() || !progress.reason.equals(reason) || !visitor.resumes()) {
             Set<String> carried = progress.reason.equals(reason) ? visitor.sums() : Set.of();
             progress = Progress.begin(reason, now());
@@ -272,16 +276,20 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    /** Waits while the job is paused; answers false when this node stops, or the visitor has no more use for it. */
-    boolean mayGoOn(Visitor visitor) throws InterruptedException {
+    /** Runs a pass that this throttle limits and stops. */
+    void under(Throttle ofPass, PeriodicTask.Work pass) throws Exception {
+        throttle = ofPass;
+        try {
+            pass.run();
+        } finally {
+            throttle = betweenPasses;
+        }
+    }
+
+    /** False once the pass is stopped, or the visitor has no more use for it. */
+    boolean mayGoOn(Visitor visitor) {
         if (System.nanoTime() - looked > LOOK_EVERY.toNanos()) {
             looked = System.nanoTime();
-            order = JobOrder.of(directory.texts(), name);
-            while (order.isPaused() && !throttle.isStopped()) {
-                throttle.rest(LOOK_EVERY, () -> false);
-                checkInterrupt();
-                order = JobOrder.of(directory.texts(), name);
-            }
             return !throttle.isStopped() && visitor.goesOn();
         }
         return !throttle.isStopped();
@@ -294,20 +302,17 @@ public final class Job implements AutoCloseable {
 
     /** Takes as long as so many bytes may take, at the operator's pace, or without one at the job's own. */
     void spend(long bytes) throws InterruptedException {
-        throttle.limit(order.bytesPerSecond() > 0 ? order.bytesPerSecond() : usual);
-        throttle.spend(bytes);
-        checkInterrupt();
-    }
-
-    private static void checkInterrupt() throws InterruptedException {
+        Throttle current = throttle;
+        current.limit(ordered > 0 ? ordered : usual);
+        current.spend(bytes);
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
     }
 
-    /** Ends the run that goes on, within a moment. */
+    /** Ends work outside a pass, such as a replacement that a reader has asked for. */
     @Override
     public void close() {
-        throttle.stop();
+        betweenPasses.stop();
     }
 }

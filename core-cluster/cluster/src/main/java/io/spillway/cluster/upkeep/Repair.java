@@ -79,7 +79,7 @@ public final class Repair implements AutoCloseable {
     private final InstantSource clock;
     private final RepairPlanner planner;
     private final ChunkRepairer repairer;
-    private final Job job;
+    final Job job;
     private Instant next = Instant.MIN;
     private String state = "";
     /** What the last run has left. */
@@ -285,7 +285,7 @@ public final class Repair implements AutoCloseable {
         }
     }
 
-    /** Ends the run that goes on. */
+    /** Ends the indexing and replacements that are under way. */
     @Override
     public void close() {
         isClosed = true;

@@ -62,7 +62,7 @@ public final class Verification implements AutoCloseable {
     private final Repair repair;
     private final Duration every;
     private final InstantSource clock;
-    private final Job job;
+    final Job job;
     /** Two replacements in one metachunk would conflict. */
     private final Object replacing = new Object();
 
@@ -331,7 +331,7 @@ public final class Verification implements AutoCloseable {
         }
     }
 
-    /** Ends the run that goes on. */
+    /** Ends a run that was started outside {@link UpkeepJobs}. */
     @Override
     public void close() {
         job.close();

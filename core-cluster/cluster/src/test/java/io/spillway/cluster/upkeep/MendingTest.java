@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.NodeOnDisk;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.job.JobOrder;
+import io.spillway.cluster.api.job.JobContract;
+import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.AccountName;
@@ -301,7 +302,7 @@ class MendingTest {
             put("key" + i, NodeOnDisk.TWO);
         }
         String leaving = copies().getFirst().replicas().getFirst().volume().toString();
-        new JobOrder(false, BODY.length).store(node.directory().texts(), Repair.NAME);
+        node.upkeep().order(Repair.NAME, false, BODY.length);
         node.mark(leaving, Optional.of(new Mark.Draining(false)));
         disk.addThirdVolume();
         var _ = reopenWithDaysToAdd();
@@ -566,12 +567,12 @@ class MendingTest {
         for (int i = 0; i < 10; i++) {
             put("key" + i, NodeOnDisk.SINGLE);
         }
-        new JobOrder(true, 0).store(node.directory().texts(), Verification.NAME);
-        Thread run = beginToVerify();
-        Thread.sleep(100);
+        node.upkeep().order(Verification.NAME, true, 0);
+        assertThat(node.upkeep().find(Verification.NAME).orElseThrow().state()).isEqualTo(JobState.PAUSED);
         assertThat(node.verification().progress().count(Verification.EXAMINED)).isZero();
-        JobOrder.FREE.store(node.directory().texts(), Verification.NAME);
-        run.join();
+        node.upkeep().order(Verification.NAME, false, 0);
+        JobContract.await(() -> Job.progress(node.directory(), Verification.NAME).values().stream()
+                .anyMatch(run -> run.ended().isPresent()));
         assertThat(node.verification().progress().count(Verification.EXAMINED)).isEqualTo(10);
         assertThat(Job.progress(node.directory(), Verification.NAME).values())
                 .containsExactly(node.verification().progress());
@@ -583,36 +584,24 @@ class MendingTest {
         for (int i = 0; i < 10; i++) {
             put("key" + i, NodeOnDisk.SINGLE);
         }
-        new JobOrder(false, BODY.length).store(node.directory().texts(), Verification.NAME);
         long begun = System.nanoTime();
-        Thread run = beginToVerify();
+        node.upkeep().order(Verification.NAME, false, BODY.length);
         while (Job.progress(node.directory(), Verification.NAME).isEmpty()) {
             Thread.sleep(10);
         }
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).as("a file a second")
                 .isGreaterThan(Duration.ofMillis(900));
-        node.verification().close();
-        run.join();
+        node.upkeep().close();
         var _ = reopenWithDaysToAdd();
         assertThat(node.verification().progress().count(Verification.EXAMINED)).isOne();
 
         damage(copies().getFirst().replicas().getFirst());
         damage(copies().getLast().replicas().getFirst());
-        new JobOrder(false, 1 << 30).store(node.directory().texts(), Verification.NAME);
+        node.upkeep().order(Verification.NAME, false, 1 << 30);
         node.verification().runIfDue();
 
         assertThat(node.verification().progress().counts()).as("the first file is not read again")
                 .containsEntry(Verification.EXAMINED, 10L).containsEntry(Verification.DAMAGED, 1L);
     }
 
-    private Thread beginToVerify() {
-        Verification verification = node.verification();
-        return Thread.ofVirtual().start(() -> {
-            try {
-                verification.runIfDue();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
-        });
-    }
 }

@@ -93,14 +93,13 @@ class ReverseDirectoryTest extends ManyVolumes {
                 node.conscience().own().stream().map(volume -> withCapacity(volume, capacity)).toList(),
                 InstantSource.system());
 
-        try (Balancer balancer = new Balancer(node.directory(), small, POLICIES, owner.node(), InstantSource.system(),
-                new Random())) {
-            balancer.runIfDue();
-            balancer.runIfDue();
-            List<Copies> balanced = rows();
-            balancer.runIfDue();
-            assertThat(rows()).isEqualTo(balanced);
-        }
+        Balancer balancer = new Balancer(node.directory(), small, POLICIES, owner.node(), InstantSource.system(),
+                new Random());
+        balancer.runIfDue();
+        balancer.runIfDue();
+        List<Copies> balanced = rows();
+        balancer.runIfDue();
+        assertThat(rows()).isEqualTo(balanced);
 
         Collection<Long> used = node.directory().reverse().holdings(bucket).orElseThrow().stream()
                 .collect(Collectors.groupingBy(Holding::volume, Collectors.summingLong(Holding::bytes))).values();

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.cluster.api.job.JobHistory;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -27,7 +26,7 @@ import io.spillway.tiering.status.ObjectHistory.Cost;
 
 /** Emptying a target into another one: what it takes, and how far it is. */
 public record Evacuations(TargetAdministration targets, PolicyRegistry policies, Candidates candidates,
-        RemoteObjects objects, TieringEngine engine, JobHistory history) {
+        RemoteObjects objects, TieringEngine engine) {
     private static final int PAGE = 1000;
     /** Each damaged object may have an alarm of its own, and the status shows all. */
     private static final int REASONS = 10;
@@ -188,7 +187,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
     public Look set(String target, Evacuation evacuation) throws TierException, ObjectStoreException {
         Look _ = look(target, Optional.of(evacuation.to()));
         targets.empty(target, Optional.of(evacuation));
-        history.forget(mark(target));
+
         policies.lookAtEmptied(engine.alarmBook());
         engine.wake();
         return look(target, Optional.empty());
@@ -196,20 +195,9 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
 
     /** Calls it off: what has not moved stays where it is. */
     public void stop(String target) throws TierException, ObjectStoreException {
-        Optional<Evacuation> order = targets.evacuation(target);
-        if (order.isPresent()) {
-            history.keep(mark(target), order.get().to());
-        }
+
         targets.empty(target, Optional.empty());
         policies.lookAtEmptied(engine.alarmBook());
     }
 
-    /** Where a target's last evacuation went, if it was cancelled. */
-    public Optional<String> cancelled(String target) {
-        return history.find(mark(target));
-    }
-
-    private static String mark(String target) {
-        return JobHistory.CANCELLED + "evacuation:" + target;
-    }
 }

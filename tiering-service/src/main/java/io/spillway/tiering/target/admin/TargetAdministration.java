@@ -409,6 +409,12 @@ public final class TargetAdministration {
         put(record, settings);
     }
 
+    /** The targets that have an order to be evacuated. */
+    List<String> evacuated() {
+        return records.list().stream().filter(record -> EvacuationSetting.of(record.settings()).isPresent())
+                .map(TargetRecord::name).toList();
+    }
+
     /**
      * Asks no target.
      *

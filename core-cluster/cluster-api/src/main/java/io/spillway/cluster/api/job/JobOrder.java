@@ -1,24 +1,47 @@
 package io.spillway.cluster.api.job;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
+import java.time.Instant;
+import java.util.Optional;
+
 import io.spillway.cluster.api.registry.KeptTexts;
 
 /**
- * What an operator has set for a recurring job, on all nodes.
+ * A recurring job's row: what an operator has set for it, on all nodes. The kind of job keeps its own cursor.
  *
  * @param bytesPerSecond on each node; 0 for the job's default
  */
-public record JobOrder(boolean isPaused, long bytesPerSecond) {
-    public static final JobOrder FREE = new JobOrder(false, 0);
-    private static final String ROWS = "job/";
+public record JobOrder(String id, boolean isPaused, long bytesPerSecond, Optional<String> problem)
+        implements
+            StoredJob<JobOrder> {
+    static final String ROWS = "job/";
+    /** Stands for the row of a job that no operator has changed. */
+    static final String UNCHANGED = "runs 0";
 
     public static JobOrder of(KeptTexts texts, String job) {
-        return texts.find(ROWS + job).map(
-                text -> new JobOrder(text.startsWith("paused"), Long.parseLong(text.substring(text.indexOf(' ') + 1))))
-                .orElse(FREE);
+        return read(job, texts.find(ROWS + job).orElse(UNCHANGED));
     }
 
-    public void store(KeptTexts texts, String job) throws ObjectStoreException {
-        texts.keep(ROWS + job, (isPaused ? "paused " : "runs ") + bytesPerSecond);
+    static JobOrder read(String id, String row) {
+        return new JobOrder(id, row.startsWith("paused"), Long.parseLong(row.substring(row.indexOf(' ') + 1)),
+                Optional.empty());
+    }
+
+    String row() {
+        return (isPaused ? "paused " : "runs ") + bytesPerSecond;
+    }
+
+    @Override
+    public Instant begun() {
+        return Instant.EPOCH;
+    }
+
+    @Override
+    public JobState state() {
+        return isPaused ? JobState.PAUSED : JobState.RUNNING;
+    }
+
+    @Override
+    public JobOrder in(JobState next, Optional<String> why) {
+        return new JobOrder(id, next == JobState.PAUSED, bytesPerSecond, why);
     }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
@@ -93,6 +94,26 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         return Optional.of(action.goal()).filter(_ -> action.appliesTo(job.state()));
     }
 
+    /** Why an active job that is not {@linkplain #admits admitted} has no run. */
+    protected Optional<String> queued() {
+        return Optional.of("it is queued behind other " + noun + "s");
+    }
+
+    /** How long {@link #close} waits for the runs. */
+    protected Duration closing() {
+        return CLOSING;
+    }
+
+    /** All rows, by ID. A kind overrides this and {@link #row} if its jobs can exist without a stored row. */
+    protected Map<String, String> rows() {
+        return host.texts.all(prefix).entrySet().stream()
+                .collect(Collectors.toMap(row -> row.getKey().substring(prefix.length()), Map.Entry::getValue));
+    }
+
+    protected Optional<String> row(String id) {
+        return host.texts.find(prefix + id);
+    }
+
     protected final Host host() {
         return host;
     }
@@ -107,14 +128,13 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
 
     /** Newest first. */
     public final List<J> list() {
-        return host.texts.all(prefix).entrySet().stream()
-                .map(row -> live(read(row.getKey().substring(prefix.length()), row.getValue())))
+        return rows().entrySet().stream().map(row -> live(read(row.getKey(), row.getValue())))
                 .sorted(Comparator.<J, Instant>comparing(StoredJob::begun).thenComparing(StoredJob::id).reversed())
                 .toList();
     }
 
     public final Optional<J> find(String id) {
-        return host.texts.find(prefix + id).map(row -> live(read(id, row)));
+        return row(id).map(row -> live(read(id, row)));
     }
 
     private J live(J job) {
@@ -123,21 +143,25 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
             return run.job().in(job.state(), waitingFor(run));
         }
         return run == null && job.state().isActive() && !admits(job)
-                ? job.in(job.state(), Optional.of("it is queued behind other " + noun + "s"))
+                ? job.in(job.state(), queued())
                 : job;
     }
 
     /** The job as of its last checkpoint. */
     protected final J stored(String id) throws JobRefusedException {
-        return read(id, host.texts.find(prefix + id).orElseThrow(
+        return read(id, row(id).orElseThrow(
                 () -> new JobRefusedException("there is no " + noun + " " + id + "; spillway job list shows them")));
     }
 
     public synchronized J control(String id, JobAction action) throws JobRefusedException, ObjectStoreException {
         J before = stored(id);
         JobState next = outcome(before, action)
-                .orElseThrow(() -> refusal(before, action == JobAction.RESUME ? "resumed" : action.goal().label()));
+                .orElseThrow(() -> refusal(before, action));
         return update(id, job -> job.in(next, before.problem().filter(_ -> before.state() == JobState.FAILED)));
+    }
+
+    protected final JobRefusedException refusal(J job, JobAction action) {
+        return refusal(job, action == JobAction.RESUME ? "resumed" : action.goal().label());
     }
 
     protected final JobRefusedException refusal(J job, String verb) {
@@ -189,7 +213,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     }
 
     private boolean owns(JobRun<J> run) {
-        return host.leads.getAsBoolean() && host.texts.find(prefix + run.job().id()).equals(Optional.of(run.row));
+        return host.leads.getAsBoolean() && row(run.job().id()).equals(Optional.of(run.row));
     }
 
     final synchronized void checkpoint(JobRun<J> run, JobRun.Change<J> change) throws ObjectStoreException {
@@ -243,7 +267,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         idleLooks = leads && active.isEmpty() && runs.isEmpty() ? IDLE_LOOKS : 0;
         for (J job : active) {
             if (!runs.containsKey(job.id()) && admits(job)) {
-                host.texts.find(prefix + job.id()).filter(row -> read(job.id(), row).state().isActive())
+                row(job.id()).filter(row -> read(job.id(), row).state().isActive())
                         .ifPresent(row -> {
                             var run = new JobRun<>(this, read(job.id(), row), row, noun + " " + job.id());
                             runs.put(job.id(), run);
@@ -278,7 +302,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         timer.ifPresent(PeriodicTask::close);
         timer = Optional.empty();
         schedule();
-        long end = System.nanoTime() + CLOSING.toNanos();
+        long end = System.nanoTime() + closing().toNanos();
         try {
             while (!runs.isEmpty() && end - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());

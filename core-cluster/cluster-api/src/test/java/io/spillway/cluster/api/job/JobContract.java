@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 /** What every kind of job guarantees. A runner that is closed and started again knows only the rows, as a new leader does. */
 public interface JobContract {
@@ -20,6 +21,11 @@ public interface JobContract {
 
     /** Whether the job has had its effect. */
     boolean hasWorked() throws Exception;
+
+    /** Whether its jobs never end. Such a job can be paused, but not cancelled. */
+    private boolean recurs() {
+        return runner() instanceof RecurringJobs;
+    }
 
     /** The deadline only guards against a hang. */
     static void await(BooleanSupplier condition) {
@@ -61,11 +67,23 @@ public interface JobContract {
         assertThat(hasWorked()).isFalse();
 
         runner().control(id, JobAction.RESUME);
-        assertThat(underNewLeader(id)).isEqualTo(JobState.DONE);
+        if (runner() instanceof RecurringJobs recurring) {
+            recurring.start();
+            recurring.wake(id);
+            await(() -> assertDoesNotThrow(this::hasWorked));
+            recurring.close();
+        } else {
+            assertThat(underNewLeader(id)).isEqualTo(JobState.DONE);
+        }
         assertThat(runner().find(id).orElseThrow().problem()).isEmpty();
         assertThat(hasWorked()).isTrue();
+        afterItsWork(id);
+    }
+
+    /** Checks what a cancellation does once the job has worked. */
+    default void afterItsWork(String id) throws Exception {
         assertThatThrownBy(() -> runner().control(id, JobAction.CANCEL))
-                .hasMessageEndingWith("cannot be cancelled: it is done");
+                .hasMessageEndingWith("cannot be cancelled: it is " + (recurs() ? "running" : "done"));
     }
 
     @Test
@@ -73,6 +91,11 @@ public interface JobContract {
         runner().close();
         for (Callable<String> job : List.<Callable<String>>of(this::create, this::orphan)) {
             String id = job.call();
+            if (recurs()) {
+                assertThatThrownBy(() -> runner().control(id, JobAction.CANCEL))
+                        .isInstanceOf(JobRefusedException.class);
+                continue;
+            }
             runner().control(id, JobAction.CANCEL);
             assertThat(underNewLeader(id)).isEqualTo(JobState.CANCELLED);
             assertThatThrownBy(() -> runner().control(id, JobAction.RESUME)).hasMessageEndingWith("it is cancelled");

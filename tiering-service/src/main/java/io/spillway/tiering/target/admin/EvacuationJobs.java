@@ -1,0 +1,164 @@
+package io.spillway.tiering.target.admin;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.job.JobAction;
+import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.job.JobRun;
+import io.spillway.cluster.api.job.JobRunner;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.job.StoredJob;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.line.pace.Ticker;
+import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tiering.TierException;
+
+/**
+ * Evacuations as jobs. The order is a setting of the target, which format 24 stored too, and by which the leader of each metadata
+ * group moves its own buckets. The job's row adds the progress, and outlasts the order.
+ */
+public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
+    private static final Duration COUNT_EVERY = Duration.ofSeconds(1);
+    /** Counting reads every bucket, and takes at most a tenth of the time. */
+    private static final int REST_FACTOR = 9;
+    private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(30);
+    private static final int HISTORY = 20;
+
+    private final Evacuations evacuations;
+
+    /**
+     * @param id the target that is evacuated
+     * @param begun the epoch if the order is older than its row
+     * @param total the most objects that were counted in the target
+     */
+    public record Progress(String id, String to, JobState state, Instant begun, long total, long left,
+            Optional<String> problem) implements StoredJob<Progress> {
+        @Override
+        public Progress in(JobState next, Optional<String> why) {
+            return new Progress(id, to, next, begun, total, left, why);
+        }
+
+        Progress counted(Evacuations.Look look) {
+            long now = look.left().objects() + look.arriving();
+            return new Progress(id, to, look.isEmpty() ? JobState.DONE : state, begun, Math.max(total, now), now,
+                    problem);
+        }
+    }
+
+    public EvacuationJobs(Evacuations evacuations, Host host) {
+        super("evacuation", "evacuation/", HISTORY, host);
+        this.evacuations = evacuations;
+    }
+
+    /** Begins, pauses or continues an evacuation. */
+    public Evacuations.Look set(String target, Evacuation order) throws TierException, ObjectStoreException {
+        Optional<Progress> open = find(target).filter(job -> !job.state.isOver() && job.to.equals(order.to()));
+        Evacuations.Look look = evacuations.set(target, order);
+        synchronized (this) {
+            var job = open.orElse(new Progress(target, order.to(), JobState.RUNNING, host().clock().instant(), 0, 0,
+                    Optional.empty()));
+            try {
+                var _ = add(job.in(order.paused() ? JobState.PAUSED : JobState.RUNNING).counted(look),
+                        Integer.MAX_VALUE);
+            } catch (JobRefusedException e) {
+                throw new TierException(String.valueOf(e.getMessage()), e);
+            }
+        }
+        return look;
+    }
+
+    /** Removes the order. What has not moved stays where it is. */
+    public void stop(String target) throws TierException, ObjectStoreException {
+        Optional<Progress> job = find(target);
+        evacuations.stop(target);
+        synchronized (this) {
+            if (job.isPresent() && !job.get().state.isOver()) {
+                String _ = store(job.get().in(JobState.CANCELLED));
+            }
+            schedule();
+        }
+    }
+
+    /** An evacuation that is done keeps its target closed to new objects until it is cancelled. */
+    @Override
+    public Optional<JobState> outcome(Progress job, JobAction action) {
+        return action == JobAction.CANCEL && evacuations.targets().evacuation(job.id).isPresent()
+                ? Optional.of(JobState.CANCELLED)
+                : super.outcome(job, action);
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Changing the order calls the target, which may hang.
+    public Progress control(String id, JobAction action) throws JobRefusedException, ObjectStoreException {
+        Progress job = stored(id);
+        try {
+            switch (outcome(job, action).orElseThrow(() -> refusal(job, action))) {
+                case CANCELLED -> stop(id);
+                case JobState next -> set(id, new Evacuation(job.to, next == JobState.PAUSED));
+            }
+        } catch (TierException e) {
+            throw new JobRefusedException(String.valueOf(e.getMessage()));
+        }
+        return stored(id);
+    }
+
+    @Override
+    protected PeriodicTask.Work steps(JobRun<Progress> run) {
+        Ticker ticker = host().ticker();
+        return () -> {
+            long saved = ticker.nanos();
+            while (!run.throttle().isStopped() && ticker.since(saved).compareTo(CHECKPOINT_EVERY) < 0) {
+                long begun = ticker.nanos();
+                Evacuations.Look look = evacuations.look(run.job().id, Optional.empty());
+                if (look.evacuation().isPresent() && look.isEmpty()) {
+                    run.checkpoint(job -> job.counted(look));
+                    return;
+                }
+                run.report(job -> job.counted(look).in(job.state));
+                run.continues(true);
+                if (!look.waits().isEmpty()) {
+                    run.waitFor(String.join("; ", look.waits()), false);
+                }
+                run.throttle().sleep(COUNT_EVERY.plus(ticker.since(begun).multipliedBy(REST_FACTOR)));
+            }
+            run.checkpoint(job -> job);
+        };
+    }
+
+    @Override
+    protected Map<String, String> rows() {
+        Map<String, String> rows = new HashMap<>();
+        Stream.concat(super.rows().keySet().stream(), evacuations.targets().evacuated().stream()).distinct()
+                .forEach(id -> row(id).ifPresent(row -> rows.put(id, row)));
+        return rows;
+    }
+
+    /** The order wins over the row, which a restore, a failover or an upgrade may have left behind. */
+    @Override
+    protected Optional<String> row(String id) {
+        Optional<Progress> stored = super.row(id).map(row -> read(id, row));
+        return evacuations.targets().evacuation(id).map(order -> {
+            Progress job = stored.filter(known -> known.to.equals(order.to()) && known.state != JobState.CANCELLED)
+                    .orElse(new Progress(id, order.to(), JobState.RUNNING, Instant.EPOCH, 0, 0, Optional.empty()));
+            return job.state == JobState.DONE ? job : job.in(order.paused() ? JobState.PAUSED : JobState.RUNNING);
+        }).or(() -> stored.map(job -> job.state.isOver() ? job : job.in(JobState.CANCELLED))).map(this::write);
+    }
+
+    @Override
+    protected Progress read(String id, String row) {
+        String[] words = row.split(" ", 5);
+        return new Progress(id, words[4], JobState.valueOf(words[0]), Instant.parse(words[1]), Long.parseLong(words[2]),
+                Long.parseLong(words[3]), Optional.empty());
+    }
+
+    @Override
+    protected String write(Progress job) {
+        return job.state + " " + job.begun + " " + job.total + " " + job.left + " " + job.to;
+    }
+}
