@@ -61,10 +61,14 @@ public class BackupController {
 
     private static BackupAnswer answer(BackupRun run) {
         boolean done = run.state() == JobState.DONE;
-        Optional<String> problem = run.state() == JobState.CANCELLED
-                ? Optional.of("it was cancelled")
-                : run.problem().filter(_ -> run.state().isOver());
-        return new BackupAnswer(run.id(), run.target(), done ? "done" : run.state().isOver() ? "failed" : "running",
+        // This route has no state for a pause. Its clients wait while a backup is running, and a paused one may never end.
+        Optional<String> problem = switch (run.state()) {
+            case CANCELLED -> Optional.of("it was cancelled");
+            case PAUSED -> Optional.of("it was paused; continue it with: spillway job resume " + run.id());
+            case DONE, FAILED -> run.problem();
+            case PLANNING, READY, RUNNING, CANCELLING, IDLE -> Optional.empty();
+        };
+        return new BackupAnswer(run.id(), run.target(), done ? "done" : run.state().isActive() ? "running" : "failed",
                 problem.orElse(null), run.sent(), run.unchanged(), run.bytes(),
                 run.failures().stream().map(failure -> new BackupAnswer.Failure(failure.bucket(), failure.reason()))
                         .toList(),

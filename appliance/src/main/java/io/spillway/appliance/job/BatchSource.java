@@ -27,7 +27,7 @@ record BatchSource(FunctionTriggers triggers) implements JobSource {
         Batch.Checkpoint at = batch.checkpoint();
         return JobView.of(function.batches(), batch, batch.id(), "batch",
                 function.id().name() + " on " + Shell.quote(batch.bucket() + "/" + batch.prefix()))
-                .done(at.succeeded() + at.failed(), "object")
+                .done(at.succeeded(), "object")
                 .of(batch.total().objects())
                 .failures(at.failed(), "objects that became dead letters");
     }

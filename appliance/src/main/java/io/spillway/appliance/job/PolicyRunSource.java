@@ -125,7 +125,7 @@ final class PolicyRunSource implements JobSource {
             Optional<PolicyVersion> version = policies.version(run.policy(), run.version());
             known = new Abandoned(run, version.isEmpty()
                     ? 0
-                    : runs.counts(run, version.get()).givenUp().values().stream().mapToLong(Long::longValue).sum());
+                    : runs.counts(run, version.get()).failed());
             counted.put(run.policy(), known);
         }
         return known.moves;

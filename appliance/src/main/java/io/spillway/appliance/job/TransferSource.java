@@ -30,9 +30,13 @@ record TransferSource(TransferRequests requests) implements JobSource {
         TransferJobs jobs = requests.jobs();
         TransferAnswer now = TransferAnswers.of(job);
 
+        // Without problems, what the source has deleted or a policy has expired meanwhile is done too.
+        long done = job.problems() == 0
+                ? now.progress().done().objects()
+                : now.progress().copied().objects() + now.progress().unchanged().objects();
         JobView view = JobView.of(jobs, job, job.id(), now.kind(),
                 Shell.quote(now.source()) + " to " + Shell.quote(now.destination()))
-                .done(now.progress().done().objects(), "object").of(now.plan().objects())
+                .done(done, "object").of(now.plan().objects())
                 .failures(job.problems(), "problems of the copy and its comparison")
                 .findings(job.state() == JobState.READY ? now.plan().warnings() : List.of());
         return job.state().isOver()

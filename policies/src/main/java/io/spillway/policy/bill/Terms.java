@@ -1,9 +1,12 @@
 package io.spillway.policy.bill;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.spillway.policy.price.Tariff;
 
@@ -40,6 +43,30 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
         if (readShare < 0 || bytesPerSecond < 0) {
             throw new IllegalArgumentException("negative: " + readShare + ", " + bytesPerSecond);
         }
+    }
+
+    /**
+     * A bill has one currency: that of {@code here} if it is a provider's, else that of the first used target with prices. Other
+     * targets count as without prices.
+     */
+    public Terms inOneCurrency(List<String> used) {
+        Map<String, Tariff> kept = new TreeMap<>(targets);
+        Optional<String> currency = Stream.of(here.filter(place -> !place.book().date().isEmpty()).stream(),
+                used.stream().filter(targets::containsKey).map(targets::get), kept.values().stream())
+                .flatMap(tariffs -> tariffs).map(tariff -> tariff.book().currency()).findFirst();
+        List<String> all = new ArrayList<>(warnings);
+        new TreeMap<>(targets).forEach((name, tariff) -> {
+            if (!tariff.book().currency().equals(currency.orElseThrow())) {
+                kept.remove(name);
+                if (used.contains(name) || alreadyIn(name) > 0) {
+                    all.add(("the prices of target %s are in %s, and are left out of this estimate in %s; enter them in"
+                            + " one currency with: spillway target prices set")
+                            .formatted(name, tariff.book().currency(), currency.orElseThrow()));
+                }
+            }
+        });
+        return new Terms(from, kept, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond,
+                all);
     }
 
     /** What is in a target. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.transition.Intent;
@@ -106,6 +107,10 @@ public final class AlarmBook {
     /** The version is in order again, or gone. */
     public void clear(Version version) {
         clear(version.subject());
+    }
+
+    public synchronized Optional<Alarm> find(String subject) {
+        return Optional.ofNullable(standing.get(subject));
     }
 
     /** Those that have alarms. */

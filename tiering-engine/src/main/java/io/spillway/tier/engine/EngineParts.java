@@ -83,7 +83,8 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 ports.store().chunks(), former, recalls);
         var jobs = new RecallJobs(new RecallWalk(directory.candidates(), directory.transitions()),
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, planned),
-                moves::limits, new JobRunner.Host(directory.texts(), node.turn()::isOurs, clock), tools.random());
+                moves::limits, name -> breaker.outage(ports.targets(), name),
+                new JobRunner.Host(directory.texts(), node.turn()::isOurs, clock), tools.random());
         var backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
                 new InlineHolds(ports.policies(), ports.targets(), directory.levels(), peers, clock)::of,
                 new BackupMaker.Place(node.cluster(), node.turn(), node.scratch(), ports.targets(), peers,

@@ -49,16 +49,22 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     private final RecallWalk walk;
     private final RequestedRecalls recalls;
     private final Function<String, PackLimits> packs;
+    private final Function<String, Optional<String>> outage;
     private final RandomGenerator random;
     private final AtomicLong batchesEnded = new AtomicLong();
 
-    /** @param packs that small objects share in a target */
-    public RecallJobs(RecallWalk walk, RequestedRecalls recalls, Function<String, PackLimits> packs, Host host,
+    /**
+     * @param packs that small objects share in a target
+     * @param outage why a target cannot deliver now
+     */
+    public RecallJobs(RecallWalk walk, RequestedRecalls recalls, Function<String, PackLimits> packs,
+            Function<String, Optional<String>> outage, Host host,
             RandomGenerator random) {
         super("recall", StateKind.RECALLS.prefix(), HISTORY, host);
         this.walk = walk;
         this.recalls = recalls;
         this.packs = packs;
+        this.outage = outage;
         this.random = random;
     }
 
@@ -123,6 +129,13 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     @Override
     protected String write(RecallJob job) {
         return RecallJobText.write(job);
+    }
+
+    @Override
+    protected Optional<String> waitingFor(JobRun<RecallJob> run) {
+        return run.waitingFor()
+                .or(() -> run.job().found().keySet().stream().filter(_ -> run.state() == JobState.RUNNING)
+                        .map(outage).flatMap(Optional::stream).findFirst());
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.proof.FormerCopies;
+import io.spillway.tier.run.IntentCounts;
 
 /** Turns the wish to have an object back into what its state asks for. */
 public final class RecallRequests {
@@ -121,7 +122,7 @@ public final class RecallRequests {
     }
 
     private Answer takeBack(Intent open) throws ObjectStoreException {
-        String reason = "recalled by request";
+        String reason = IntentCounts.RECALLED;
         return switch (open.state()) {
             // The local bytes will be all there is, so they are read before the remote ones are given up.
             case Committed committed ->

@@ -43,6 +43,7 @@ import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.move.MoveOut;
 import io.spillway.tier.move.Progress;
 import io.spillway.tier.move.VersionContent;
+import io.spillway.tier.pack.PackContentException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -131,7 +132,10 @@ public final class Recaller {
         } catch (ObjectStoreException.Damaged e) {
             return giveUp(intent, String.valueOf(e.getMessage()));
         } catch (ObjectStoreException | IOException e) {
-            return new Progress.Waiting(String.valueOf(e.getMessage()));
+            // A stream reports a lost or damaged remote copy as the cause of its failure.
+            return e instanceof PackContentException && e.getCause() instanceof ObjectStoreException.Damaged
+                    ? giveUp(intent, String.valueOf(e.getMessage()))
+                    : new Progress.Waiting(String.valueOf(e.getMessage()));
         }
     }
 

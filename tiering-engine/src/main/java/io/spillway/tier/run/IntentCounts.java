@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
@@ -19,10 +20,15 @@ import io.spillway.cluster.api.transition.Transitions;
  *
  * @param byRule for each rule that has intents, its counts by state
  * @param givenUp for each rule, the intents of one run that were abandoned; rules without any are left out
+ * @param recalled how many of those were abandoned because somebody recalled their objects
  */
-public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp) {
+public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp, long recalled) {
+    /** The stored reason of a move that a recall has ended. */
+    public static final String RECALLED = "recalled by request";
+    /** The beginning of that reason if the move met the recall's stay first. */
+    static final String STAYS = "somebody recalled the object";
     /** Before anything has been counted. */
-    public static final IntentCounts NONE = new IntentCounts(Map.of(), Map.of());
+    public static final IntentCounts NONE = new IntentCounts(Map.of(), Map.of(), 0);
     private static final int COHORTS = 2000;
 
     public IntentCounts {
@@ -37,7 +43,7 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
      */
     public static IntentCounts of(RunRequest run, Candidates candidates, Transitions transitions)
             throws ObjectStoreException {
-        var counting = new Counting(run, new LinkedHashMap<>(), new LinkedHashMap<>());
+        var counting = new Counting(run, new LinkedHashMap<>(), new LinkedHashMap<>(), new AtomicLong());
         GovernedContainers.each(candidates, container -> GovernedContainers.governs(run.policy(), container),
                 Optional.empty(), container -> {
                     try {
@@ -47,10 +53,11 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
                     }
                     return true;
                 });
-        return new IntentCounts(counting.byRule(), counting.givenUp());
+        return new IntentCounts(counting.byRule(), counting.givenUp(), counting.recalled().get());
     }
 
-    private record Counting(RunRequest run, Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp) {
+    private record Counting(RunRequest run, Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp,
+            AtomicLong recalled) {
         void container(ContainerEntry container, Transitions transitions) throws ObjectStoreException {
             var page = transitions.cohorts(container.ref(), 0, COHORTS);
             while (!page.isEmpty()) {
@@ -68,11 +75,18 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
 
         private void count(Cause.ByRule cause, TransitionState state, long intents) {
             byRule.computeIfAbsent(cause.rule(), _ -> new LinkedHashMap<>()).merge(name(state), intents, Long::sum);
-            if (state instanceof TransitionState.Abandoned && cause.policyVersion() == run.policy().number()
+            if (state instanceof TransitionState.Abandoned(String reason)
+                    && cause.policyVersion() == run.policy().number()
                     && cause.instant().equals(run.instant())) {
                 givenUp.merge(cause.rule(), intents, Long::sum);
+                recalled.addAndGet(reason.equals(RECALLED) || reason.startsWith(STAYS) ? intents : 0);
             }
         }
+    }
+
+    /** The run's moves that were abandoned for another reason than a recall. */
+    public long failed() {
+        return givenUp.values().stream().mapToLong(Long::longValue).sum() - recalled;
     }
 
     /** A state's name for people and programs. */

@@ -196,7 +196,7 @@ public final class PolicyGate implements CommitGate {
         Instant instant = cause.instant().isAfter(now) ? cause.instant() : now;
         Optional<Instant> stays = candidate.stays().filter(instant::isBefore);
         if (movement instanceof Movement.Tier && stays.isPresent()) {
-            return Optional.of("somebody recalled the object; it stays here "
+            return Optional.of(IntentCounts.STAYS + "; it stays here "
                     + (stays.get().equals(Transitions.FOREVER) ? "for good" : "until " + stays.get()));
         }
         Verdict verdict = verdict(version.get(), container, candidate, cause, now);

@@ -3,15 +3,18 @@ package io.spillway.tier.target;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.line.pace.Backoff;
+import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmBook;
 
 /**
@@ -155,6 +158,14 @@ public final class TargetCircuitBreaker {
     public boolean pauses(String name) {
         State state = states.getOrDefault(name, State.GOOD);
         return state.pausedSince().isPresent() && !state.isOver(clock.instant());
+    }
+
+    /** The alarm of a target that is out of service. A pair is out of service only if both of its targets are. */
+    public Optional<String> outage(Targets targets, String name) {
+        List<Optional<Alarm>> standing = targets.find(name).map(target -> target.members().stream().map(Target::name))
+                .orElseGet(() -> Stream.of(name)).map(member -> alarms.find("target " + member)).toList();
+        return standing.getFirst().filter(_ -> standing.stream().allMatch(Optional::isPresent))
+                .map(alarm -> alarm.subject() + ": " + alarm.message());
     }
 
     /** Targets that were used since the start; pairs are among them, which nobody lists. */

@@ -91,13 +91,22 @@ public final class CostEstimates implements AutoCloseable {
         return switch (policies.check(namespace, text, request.targets().keySet(),
                 Worth.of(terms.targets(), terms.here(), terms
                         .layout()))) {
-            case CheckResult.Accepted(var policy) ->
-                begin(reads, List.of(PolicyBill.of(candidates, policies.unregistered(policy), terms)), policy.name(),
-                        terms);
+            case CheckResult.Accepted(var policy) -> {
+                Terms own = terms.inOneCurrency(targetsOf(Stream.of(policy)));
+                yield begin(reads, List.of(PolicyBill.of(candidates, policies.unregistered(policy), own)),
+                        policy.name(),
+                        own);
+            }
             case CheckResult.Rejected(var problems) -> throw new TierException(
                     "the policy is invalid, beginning with line " + problems.getFirst().line() + ": "
                             + problems.getFirst().message() + "; check it with: spillway policy check FILE");
         };
+    }
+
+    private static List<String> targetsOf(Stream<Policy> policies) {
+        return policies.flatMap(policy -> policy.rules().stream())
+                .flatMap(rule -> rule.then() instanceof Action.Tier tier ? Stream.of(tier.target()) : Stream.empty())
+                .toList();
     }
 
     /** Ends a bill that nobody waits for any more. */
@@ -123,7 +132,8 @@ public final class CostEstimates implements AutoCloseable {
                                 : FRESH) > 0;
         if (isOld && latest.filter(made -> made.state() instanceof State.Looking).isEmpty()) {
             Terms terms = terms(new BillRequest(Map.of(), Optional.empty(), 0, new Growth.AsLately(), Optional.empty(),
-                    Optional.empty(), 0));
+                    Optional.empty(), 0))
+                    .inOneCurrency(targetsOf(policies.running().stream().map(PolicyVersion::policy)));
             Made next = begin(outlooks, everything(terms), "", terms);
             outlook = Optional.of(next);
             Optional<Made> former = latest.filter(made -> made.state() instanceof State.Done && foreseen.equals(now));

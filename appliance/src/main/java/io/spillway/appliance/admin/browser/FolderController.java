@@ -69,10 +69,12 @@ public class FolderController {
 
     private final Clock clock;
     private final Connections connections;
-    private final ScanSlots downloads = new ScanSlots("download");
+    /** A download mostly waits for its client, and takes up to 10 MB meanwhile. */
+    private final ScanSlots downloads = new ScanSlots("download", 16);
     private final S3Relay relay;
     private final ObjectHistory history;
-    private final ScanSlots scans = new ScanSlots("search");
+    /** A scan occupies a core. */
+    private final ScanSlots scans = new ScanSlots("search", 2);
 
     FolderController(S3Relay relay, ObjectHistory history, Connections connections, Clock clock) {
         this.connections = connections;

@@ -8,14 +8,16 @@ import io.micronaut.http.HttpStatus;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.spillway.cluster.api.name.AccountName;
 
-/** Limits concurrent scans or ZIP downloads, each of which occupies a core: two for administrators, and two for tenants of different accounts. */
+/** Limits concurrent scans or ZIP downloads: two for administrators, and some for tenants of different accounts. */
 final class ScanSlots {
     private static final int SLOTS = 2;
 
     private final List<Optional<AccountName>> running = new ArrayList<>();
     private final String kind;
+    private final int tenants;
 
-    ScanSlots(String kind) {
+    ScanSlots(String kind, int tenants) {
+        this.tenants = tenants;
         this.kind = kind;
     }
 
@@ -25,9 +27,10 @@ final class ScanSlots {
             throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
                     "another " + kind + " of this account is running; try again shortly");
         }
-        if (running.stream().filter(other -> other.isPresent() == tenant.isPresent()).count() >= SLOTS) {
+        if (running.stream().filter(other -> other.isPresent() == tenant.isPresent())
+                .count() >= (tenant.isPresent() ? tenants : SLOTS)) {
             throw new HttpStatusException(HttpStatus.TOO_MANY_REQUESTS,
-                    "this " + kind + " must wait for two others; try again shortly");
+                    "this " + kind + " must wait for others; try again shortly");
         }
         running.add(tenant);
     }

@@ -1,9 +1,11 @@
 package io.spillway.transfer.job;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
@@ -32,11 +34,14 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     private static final int MAX_RUNNING = 2;
     /** With those that hang. Each may hold a quarter of the store's buffers, and the last quarter is the clients'. */
     private static final int MAX_COPYING = 3;
+    private static final Duration SLOT_POLL = Duration.ofSeconds(1);
 
     private final JobStore store;
     private final Transfers transfers;
     private final BiConsumer<String, Optional<String>> alarms;
     private final RandomGenerator random;
+    /** Runs between two attempts. They hold no buffers, so they leave their slots to others. */
+    private final Set<JobRun<TransferJob>> idle = ConcurrentHashMap.newKeySet();
     /** By whether they were exported. */
     private final Map<Boolean, Amount> copied = new ConcurrentHashMap<>();
 
@@ -163,8 +168,23 @@ public final class TransferJobs extends JobRunner<TransferJob> {
 
     @Override
     protected PeriodicTask.Work steps(JobRun<TransferJob> run) {
-        return new TransferRun(run, store, transfers, host().ticker(),
-                amount -> copied.merge(run.job().request().isExport(), amount, Amount::plus))::attempt;
+        var transfer = new TransferRun(run, store, transfers, host().ticker(),
+                amount -> copied.merge(run.job().request().isExport(), amount, Amount::plus));
+        return () -> {
+            while (!takesSlot(run)) {
+                run.waitFor("it is queued behind other transfers", false);
+                run.throttle().sleep(SLOT_POLL);
+            }
+            try {
+                transfer.attempt(() -> idle.add(run));
+            } finally {
+                idle.add(run);
+            }
+        };
+    }
+
+    private synchronized boolean takesSlot(JobRun<TransferJob> run) {
+        return !idle.contains(run) || (admits(run.job()) && idle.remove(run));
     }
 
     @Override
@@ -180,7 +200,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     /** A run in a hung folder cannot end, even when it is cancelled, so another may take its place. */
     @Override
     protected boolean admits(TransferJob job) {
-        List<JobRun<TransferJob>> alike = runs().stream().filter(run -> run.state() == job.state()).toList();
+        List<JobRun<TransferJob>> alike = runs().stream()
+                .filter(run -> run.state() == job.state() && !idle.contains(run)).toList();
         return alike.stream().filter(run -> !run.throttle().isStopped() && hang(run).isEmpty()).count() < MAX_RUNNING
                 && alike.size() < (job.state() == JobState.PLANNING ? MAX_OPEN : MAX_COPYING);
     }
@@ -206,6 +227,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
             alarm(job.id(), hang(run).or(() -> run.waitingFor().filter(_ -> run.isStuck())));
             return;
         }
+        idle.retainAll(runs());
         // A failed plan has been reported to its operator. A copy that fails days later needs an alarm.
         alarm(job.id(), job.problem().filter(_ -> job.state() == JobState.FAILED && run.state() == JobState.RUNNING)
                 .map(why -> "failed: " + why));

@@ -68,13 +68,15 @@ final class TransferRun {
         this.excludes = new Excludes(job.request().excludes());
     }
 
-    void attempt() throws TransferException, ObjectStoreException, InterruptedException {
+    /** @param idle told when the attempt has stopped copying, and only waits */
+    void attempt(Runnable idle) throws TransferException, ObjectStoreException, InterruptedException {
         // A job that was planned on nearly full disks leaves clients more as space is freed.
         progress = progress.with(progress.survey().leaving(FreeSpace.headroom(transfers.tiering().capacity())));
         FreeSpace space = new FreeSpace(transfers.tiering(), progress.survey().headroom());
         try (Transfer transfer = transfers.open(job, store.credentials(job.id()), space, throttle)) {
             advance(transfer);
         } catch (TransferException.NoSpace e) {
+            idle.run();
             awaitSpace(space, e.bytes());
         } catch (ObjectStoreException.InsufficientStorage e) {
             // One volume, or the directory's disk, can be full while the sum of the volumes is not.

@@ -81,7 +81,7 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
         Optional<Tariff> place = staying.isEmpty() || staying.get().matches(AMOUNT)
                 ? Optional.empty()
                 : Optional.of(tariff(all, "--staying " + staying.get(), staying.get()));
-        List<String> currencies = Stream.concat(tariffs.values().stream(), place.stream())
+        List<String> currencies = Stream.concat(targets.keySet().stream().map(tariffs::get), place.stream())
                 .map(tariff -> tariff.book().currency()).distinct().toList();
         if (currencies.size() > 1) {
             throw new TierException("the prices are in " + String.join(" and ", currencies)
