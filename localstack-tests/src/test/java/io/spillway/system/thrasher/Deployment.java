@@ -36,6 +36,7 @@ final class Deployment {
     final List<Target> targets = new ArrayList<>();
     final List<Tenant> tenants = new ArrayList<>();
     final List<String> namespaces = new ArrayList<>(List.of(Site.DEFAULT));
+    final ConfigFolder config;
     final Path recoveryKey;
     /** The recovery keys that were current when a site lost its targets. The manual says to keep them. */
     final Set<String> formerRecoveryKeys = new LinkedHashSet<>();
@@ -62,6 +63,7 @@ final class Deployment {
         this.folder = folder;
         this.build = build;
         this.log = log;
+        config = new ConfigFolder(this);
         recoveryKey = folder.resolve("recovery-key");
         random = plan.random("set-up");
     }

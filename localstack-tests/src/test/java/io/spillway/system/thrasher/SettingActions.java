@@ -17,6 +17,7 @@ final class SettingActions {
             new Action("iam-user", 3, Feature.IDENTITIES, SettingActions::user),
             new Action("revoke", 4, SettingActions::revoke),
             new Action("quota", 1, SettingActions::quota),
+            new Action("config-apply", 2, Deployment::isUpgraded, SettingActions::configApply),
             new Action("admin-key", 3, Feature.ADMINISTRATION, SettingActions::adminKey),
             new Action("webhook", 1, Feature.ADMINISTRATION, on -> endpoint(on, "webhook")),
             new Action("alert-channel", 1, Feature.ADMINISTRATION, on -> endpoint(on, "alert")),
@@ -107,6 +108,17 @@ final class SettingActions {
         Tenant tenant = on.any(on.tenants);
         String objects = String.valueOf(on.random.nextInt(100_000, 200_000));
         on.primary.run(tenant.namespace, "account quota", tenant.account, "--objects", objects);
+        addQuota(on, tenant, objects);
+    }
+
+    private static void configApply(Deployment on) throws Exception {
+        Tenant tenant = on.any(on.tenants);
+        String objects = String.valueOf(on.random.nextInt(200_000, 300_000));
+        on.config.apply(tenant, "max-objects", objects);
+        addQuota(on, tenant, objects);
+    }
+
+    private static void addQuota(Deployment on, Tenant tenant, String objects) throws Exception {
         add(on, "quota of " + tenant.account, tenant, objects,
                 site -> site.json(tenant.namespace, "account list").valueStream()
                         .filter(account -> account.get("account").asText().endsWith(tenant.account)).findFirst()

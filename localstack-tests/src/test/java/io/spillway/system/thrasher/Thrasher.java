@@ -7,6 +7,7 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -41,8 +42,7 @@ final class Thrasher {
                     note.accept(step + ". " + action.name());
                     done.add(action.name());
                     on.random = plan.random("within " + step);
-                    action.body().run(on);
-                    check(on);
+                    perform(action, on);
                 }
             } catch (Exception | AssertionError e) {
                 throw new AssertionError(
@@ -65,6 +65,16 @@ final class Thrasher {
             }
         }
         return done;
+    }
+
+    private static void perform(Action action, Deployment on) throws Exception {
+        boolean fault = NodeFaults.ALL.contains(action) || LineFaults.ALL.contains(action);
+        Map<Path, String> kept = fault && on.isUpgraded() ? on.config.export() : Map.of();
+        action.body().run(on);
+        check(on);
+        if (on.isUpgraded() && (fault || SiteActions.ALL.contains(action) || Restores.ALL.contains(action))) {
+            on.config.check(kept);
+        }
     }
 
     private static void check(Deployment on) throws Exception {
