@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.location.InlineBytes;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ContainerName;
@@ -81,9 +81,7 @@ record BulkBucket(Path file, ContainerRef ref) {
     }
 
     private CommitObject commit(long number, String id) {
-        CRC32C crc = new CRC32C();
-        crc.update(BYTES);
-        byte[] block = ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array();
+        byte[] block = ByteBuffer.allocate(Integer.BYTES).putInt(Digests.crc32c(ByteBuffer.wrap(BYTES))).array();
         var metachunk = new Metachunk(0, 0, BYTES.length, new BlockCrcs(block),
                 new Location.Inline(new InlineBytes(BYTES)));
         var head = new ObjectHead(new ObjectKey(String.format(Locale.ROOT, "object-%010d", number)), BYTES.length,

@@ -1,16 +1,14 @@
 package io.spillway.bench;
 
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
-
-import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+
+import io.spillway.cluster.api.digest.Digests;
 
 /**
  * Signature version 4 in the Authorization header, with {@code UNSIGNED-PAYLOAD}: the generator's CPU time is the
@@ -68,21 +66,10 @@ final class RequestSigner {
     }
 
     private static byte[] hmac(byte[] key, String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has HmacSHA256", e);
-        }
+        return Digests.hmac(new SecretKeySpec(key, "HmacSHA256")).doFinal(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String sha256(String text) {
-        try {
-            return HexFormat.of().formatHex(
-                    MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Digests.sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 }

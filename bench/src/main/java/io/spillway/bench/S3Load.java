@@ -7,8 +7,6 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
@@ -17,6 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import io.spillway.cluster.api.digest.Digests;
 
 /** The operations of the load on one bucket of an S3 endpoint. Objects are named by number, in order. */
 record S3Load(URI endpoint, Credentials credentials, String bucket) {
@@ -73,11 +73,9 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         }
         byte[] document = text.append("</LifecycleConfiguration>").toString().getBytes(StandardCharsets.UTF_8);
         try (S3Connection connection = connect()) {
-            String digest = Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(document));
+            String digest = Base64.getEncoder().encodeToString(Digests.md5().digest(document));
             expect(200, connection.put("/" + bucket, "lifecycle=", "Content-MD5: " + digest + "\r\n", document.length,
                     _ -> ByteBuffer.wrap(document)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has MD5", e);
         }
     }
 

@@ -29,6 +29,7 @@ import io.spillway.cluster.api.event.MissedEvent;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.engine.EventDirectory;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
@@ -344,10 +345,6 @@ public final class WebhookDelivery implements AutoCloseable {
     public void close() {
         stop.countDown();
         client.close();
-        try {
-            boolean _ = thread.join(Duration.ofSeconds(30));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Waits.join(thread, Duration.ofSeconds(30));
     }
 }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.failover.SiteRoles;
 import io.spillway.replication.site.Intervals;
@@ -41,7 +42,7 @@ final class PeerOutageAlarm {
         long end = System.nanoTime() + SiteRoles.ASKING.toNanos();
         Optional<String> silent = now(site);
         while (silent.isPresent()) {
-            if (System.nanoTime() > end || !Intervals.sleep(Intervals.PAUSE)) {
+            if (System.nanoTime() > end || !Waits.sleep(Intervals.PAUSE)) {
                 throw new IOException("site " + site.name() + " " + silent.get());
             }
             silent = now(site);

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.DirectoryStream;
@@ -187,7 +188,7 @@ final class ReplicationSession implements AutoCloseable {
                 }
                 pause = Intervals.RETRY;
             }
-            if (!stream.awaitChange(seen, rest) || !Intervals.sleep(pause)) {
+            if (!stream.awaitChange(seen, rest) || !Waits.sleep(pause)) {
                 return;
             }
         }
@@ -278,12 +279,12 @@ final class ReplicationSession implements AutoCloseable {
                     reply = Optional.empty();
                     awaited = System.nanoTime() + LongPollLink.TIMEOUT.toNanos();
                     reply = heard.map(said -> new Numbered<>(said.number(), hear(said.message())));
-                } else if (!Intervals.sleep(Intervals.BEAT)) {
+                } else if (!Waits.sleep(Intervals.BEAT)) {
                     return;
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.debug("the other site was not heard", e);
-                if (!Intervals.sleep(Intervals.RETRY)) {
+                if (!Waits.sleep(Intervals.RETRY)) {
                     return;
                 }
             }
@@ -523,7 +524,7 @@ final class ReplicationSession implements AutoCloseable {
                     return certificate.get();
                 }
                 case Message.Drilled _ -> {
-                    if (!Intervals.sleep(Intervals.PAUSE)) {
+                    if (!Waits.sleep(Intervals.PAUSE)) {
                         throw new IOException("the appliance stops");
                     }
                 }

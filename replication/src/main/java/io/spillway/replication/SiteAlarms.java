@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.registry.SealedSites.Site;
@@ -53,7 +54,7 @@ final class SiteAlarms {
     /** Raises and clears alarms until its thread is interrupted. */
     void watch() {
         leftBehind.countAll();
-        while (Intervals.sleep(Intervals.BEAT)) {
+        while (Waits.sleep(Intervals.BEAT)) {
             members.sites().find().ifPresent(site -> {
                 look(site);
                 tidy(site);

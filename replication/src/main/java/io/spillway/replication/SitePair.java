@@ -18,6 +18,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.FunctionRows;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
@@ -259,16 +260,8 @@ public final class SitePair implements AutoCloseable {
      *
      * @param strict buckets in which no change may pass an earlier one, as in a backup repository, whose small files point to large
      *     ones. There, one object that cannot be sent holds up all that came later.
-     */
-    public Site replicate(List<String> patterns, List<String> strict) throws IOException {
-        return replicate(patterns, strict, List.of());
-    }
-
-    /**
-     * The same, with buckets that were taken out by {@link #end}, or from which objects expired because the other site has them. No
-     * pattern means those, since the other site deletes what is missing here when it follows the bucket again.
-     *
-     * @param again their names
+     * @param again names of buckets that were taken out by {@link #end}, or from which objects expired because the other site has them.
+     *     No pattern means those, since the other site deletes what is missing here when it follows the bucket again.
      */
     public Site replicate(List<String> patterns, List<String> strict, List<String> again) throws IOException {
         return conversation().replicate(patterns, strict, again, _ -> true);
@@ -577,7 +570,7 @@ public final class SitePair implements AutoCloseable {
         Optional<Site> acting = site();
         while (acting.filter(site -> site.role() == Role.HANDS_OVER).isPresent()
                 && sites.find().filter(site -> site.role() == Role.WRITES).isPresent() && System.nanoTime() < end
-                && Intervals.sleep(Intervals.PAUSE)) {
+                && Waits.sleep(Intervals.PAUSE)) {
             acting = site();
         }
         return acting;

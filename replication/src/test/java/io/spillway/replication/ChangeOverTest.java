@@ -135,7 +135,7 @@ class ChangeOverTest extends TwoSites {
         a.pairWith(b, "*");
         awaitEqual(a, b, BUCKET);
         List<String> copy = b.contents(BUCKET);
-        a.pair().replicate(List.of("second"), List.of());
+        a.pair().replicate(List.of("second"), List.of(), List.of());
         a.put(BUCKET, "k", bytes(10, 2));
         b.pair().promote(false);
         b.put("second", "k", bytes(10, 3));
@@ -144,7 +144,7 @@ class ChangeOverTest extends TwoSites {
                 .containsExactly("second");
         assertThat(a.read(BUCKET, "k")).isEqualTo(bytes(10, 2));
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
-        a.pair().replicate(List.of("*"), List.of());
+        a.pair().replicate(List.of("*"), List.of(), List.of());
         awaitEqual(a, b, BUCKET);
     }
 

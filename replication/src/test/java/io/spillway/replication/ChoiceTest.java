@@ -96,7 +96,7 @@ class ChoiceTest {
             });
             a.create("news");
             heard.await();
-            a.pair().replicate(List.of("named"), List.of());
+            a.pair().replicate(List.of("named"), List.of(), List.of());
             chosen.countDown();
             b.fail(SiteOnDisk.Fault.NONE);
             a.delete("raw", "kept", Optional.empty());
@@ -127,7 +127,7 @@ class ChoiceTest {
             a.pair().end(List.of("archive"));
             a.delete("archive", "kept", Optional.empty());
             a.choose((_, _, _) -> true);
-            a.pair().replicate(List.of("*", "archive"), List.of());
+            a.pair().replicate(List.of("*", "archive"), List.of(), List.of());
             a.put("raw", "last", BODY);
             a.create("news");
             awaitEqual(a, b, "raw");

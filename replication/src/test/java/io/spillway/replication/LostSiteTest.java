@@ -126,7 +126,7 @@ class LostSiteTest extends TwoSites {
         b.fail(SiteOnDisk.Fault.NONE);
         awaitEqual(b, a, BUCKET);
 
-        b.pair().replicate(List.of("*"), List.of());
+        b.pair().replicate(List.of("*"), List.of(), List.of());
         await("b names the remedy", () -> b.pair().status().orElseThrow().problem()
                 .filter(problem -> problem.contains("bucket own: the other site has a bucket of this name itself")
                         && problem.contains("under another name"))
@@ -149,7 +149,7 @@ class LostSiteTest extends TwoSites {
         List<String> own = a.contents("own");
         for (int i = 0; i < 2; i++) {
             b.pair().promote(false);
-            b.pair().replicate(List.of("*"), List.of());
+            b.pair().replicate(List.of("*"), List.of(), List.of());
             b.put(BUCKET, "k" + i, text("b"));
             awaitEqual(b, a, BUCKET);
             assertThat(a.contents("own")).isEqualTo(own);
@@ -159,7 +159,7 @@ class LostSiteTest extends TwoSites {
             assertThat(b.node().directory().findContainer(new ContainerName("own"))).isEmpty();
         }
         a.put("own", "more", text("it takes writes as ever"));
-        a.pair().replicate(List.of("*"), List.of());
+        a.pair().replicate(List.of("*"), List.of(), List.of());
         awaitEqual(a, b, "own");
     }
 
@@ -212,7 +212,7 @@ class LostSiteTest extends TwoSites {
         byte[] sound = Files.readAllBytes(chunk);
         Files.write(chunk, new byte[sound.length]);
         a.pairWith(b, "none");
-        a.pair().replicate(List.of("*"), List.of("*"));
+        a.pair().replicate(List.of("*"), List.of("*"), List.of());
         await("all waits for it", () -> a.pair().status().orElseThrow().problem().orElse("").contains("sent in order"));
         b.cutOff();
         b.pair().promote(true);

@@ -24,7 +24,6 @@ import io.spillway.line.TransferMemory;
 import io.spillway.line.meter.TransferMeters;
 import io.spillway.line.meter.Wait;
 import io.spillway.replication.protocol.Message;
-import io.spillway.replication.site.LocalTargets;
 import io.spillway.replication.stream.ChangeReceiver;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.PointerVerifier;
@@ -180,7 +179,7 @@ class ObjectUploaderTest extends TwoSites {
         }
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             assertThat(new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
-                    new PointerVerifier(RemoteChunks.NONE, threads), LocalTargets.NONE)
+                    new PointerVerifier(RemoteChunks.NONE, threads), new NoTargets())
                     .take(bucket(), section, Set.of()))
                     .isInstanceOf(Message.Stands.class);
         }

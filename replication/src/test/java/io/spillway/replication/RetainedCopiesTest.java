@@ -101,7 +101,7 @@ class RetainedCopiesTest extends TwoSites {
     /** Site b has what stands in the bucket now, and gets no more of it. */
     private void part() throws Exception {
         awaitEqual(a, b, BUCKET);
-        a.pair().replicate(List.of(OTHERS), List.of());
+        a.pair().replicate(List.of(OTHERS), List.of(), List.of());
         await("b has heard of it", () -> b.pair().status().orElseThrow().kept().contains(BUCKET));
     }
 
@@ -128,7 +128,7 @@ class RetainedCopiesTest extends TwoSites {
                 .map(object -> new Expiry.Due(object.generation().key(), object.generation().version(), 1,
                         object.touched()))
                 .toList();
-        var rule = new Expiry.ByRule("clean", 1, "all", 10);
+        var rule = new Expiry.ByRule("clean", 1, "all", 10, Optional.empty());
 
         assertThat(directory.expiry().expire(bucket, rule, all.subList(0, 5)).expired()).isEqualTo(5);
         assertThat(directory.expiry().expire(bucket, rule, all.subList(5, 40)).waiting()).isGreaterThanOrEqualTo(30);
@@ -169,7 +169,7 @@ class RetainedCopiesTest extends TwoSites {
 
         // No pattern means the bucket again, and no policy.
         assertThat(a.pair().status().orElseThrow().kept()).containsExactly(BUCKET);
-        a.pair().replicate(List.of("*"), List.of());
+        a.pair().replicate(List.of("*"), List.of(), List.of());
         a.choose((_, _, _) -> true);
         a.create("new");
         a.put("new", "k", bytes(10, 5));
@@ -273,7 +273,7 @@ class RetainedCopiesTest extends TwoSites {
         assertThat(problems(run(a))).isEmpty();
         List<String> copy = b.contents(BUCKET);
         a.store().deleteContainer(context(), new ContainerName(BUCKET));
-        a.pair().replicate(List.of("*"), List.of());
+        a.pair().replicate(List.of("*"), List.of(), List.of());
         await("b has said that it keeps its copy",
                 () -> a.pair().status().orElseThrow().kept().equals(List.of(BUCKET)));
         assertThat(a.pair().status().orElseThrow().problem()).isEmpty();
@@ -317,7 +317,8 @@ class RetainedCopiesTest extends TwoSites {
         DirectoryStream there = b.node().directory().stream();
         Standing standing = there.standing(bucket(b));
         Section late = new Section(standing.epochs(), standing.position(), standing.position() + 1, Instant.now(),
-                Optional.empty(), Optional.empty(), List.of(new Item.Gone(new ObjectKey("small"), VersionId.NULL)));
+                Optional.empty(), Optional.empty(), List.of(new Item.Gone(new ObjectKey("small"), VersionId.NULL)),
+                Optional.empty());
         part();
         List<String> copy = b.contents(BUCKET);
 
@@ -361,7 +362,7 @@ class RetainedCopiesTest extends TwoSites {
             if (looks.getAndIncrement() == 0) {
                 assertThat(answer).isInstanceOf(SiteCopies.Answer.Looked.class);
                 unchecked(() -> {
-                    a.pair().replicate(List.of("*"), List.of());
+                    a.pair().replicate(List.of("*"), List.of(), List.of());
                     await("the bucket is sent", () -> a.pair().status().orElseThrow().buckets().containsKey(BUCKET));
                 });
             }
@@ -400,7 +401,7 @@ class RetainedCopiesTest extends TwoSites {
                 waiting(1, "site b is the primary now, so its copies may change"));
 
         // The other way round: site b relies on a copy here.
-        b.pair().replicate(List.of("none"), List.of());
+        b.pair().replicate(List.of("none"), List.of(), List.of());
         await("a has heard of it", () -> a.pair().status().orElseThrow().kept().contains(OTHERS));
         assertThat(problems(run(b, b.pair().copies(), policy("a", "container == \"others\"")))).isEmpty();
         assertThat(b.contents(OTHERS)).hasSize(1);

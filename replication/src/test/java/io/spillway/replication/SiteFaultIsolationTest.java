@@ -27,6 +27,7 @@ import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.namespace.IdentityRows;
 import io.spillway.keys.MasterKey;
+import io.spillway.keys.MasterKeySource;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -144,7 +145,7 @@ class SiteFaultIsolationTest extends TwoSites {
 
     private static SealedIdentities identities(SiteOnDisk site) throws Exception {
         return new SealedIdentities(site.node().directory(),
-                MasterKey.load(site.folder().resolve("master.key"), false, new SecureRandom()));
+                MasterKey.load(site.folder().resolve("master.key"), false, MasterKeySource.LOCAL, new SecureRandom()));
     }
 
     private static void damage(SiteOnDisk site, String file, String sql) throws Exception {

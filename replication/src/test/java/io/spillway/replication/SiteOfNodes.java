@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -63,7 +64,7 @@ final class SiteOfNodes implements AutoCloseable {
                 Files.copy(folder.resolve("node-0").resolve("master.key"), own.resolve("master.key"));
                 NodeAdmission.copy(own.resolve("directory"), self, addresses());
             }
-            site = new SiteOnDisk(own, new VolumeOwner(cluster, id), this);
+            site = new SiteOnDisk(own, new VolumeOwner(cluster, id, Set.of()), this);
         }
 
         @Override

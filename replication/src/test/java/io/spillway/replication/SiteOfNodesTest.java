@@ -78,7 +78,7 @@ class SiteOfNodesTest {
             String token = b.leading().pair().invite(Optional.empty());
             // It hands on what the other site says to it.
             a.pair().add("b", List.of(b.other().endpoint(), b.leading().endpoint()), token, "a");
-            a.pair().replicate(List.of("*"), List.of());
+            a.pair().replicate(List.of("*"), List.of(), List.of());
             a.create(BUCKET);
             putSome(a, "first-");
             SiteOnDisk.awaitEqual(a, b.other(), BUCKET);

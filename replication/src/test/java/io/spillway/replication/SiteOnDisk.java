@@ -76,12 +76,12 @@ import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.keys.MasterKey;
+import io.spillway.keys.MasterKeySource;
 import io.spillway.replication.failover.SiteAuthoriser;
 import io.spillway.replication.site.AlarmSink;
 import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.LeaderRelay;
 import io.spillway.replication.site.LocalSettings;
-import io.spillway.replication.site.LocalTargets;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.transport.PeerCall;
@@ -171,7 +171,8 @@ final class SiteOnDisk implements AutoCloseable {
     /** @param metachunk bytes of one */
     SiteOnDisk(Path folder, ChangeSender.Timeouts timeouts, int metachunk) throws Exception {
         this(folder, timeouts, metachunk,
-                new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID())), Others.NONE);
+                new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID()), Set.of()),
+                Others.NONE);
     }
 
     /** One of several nodes. */
@@ -209,7 +210,8 @@ final class SiteOnDisk implements AutoCloseable {
                 new ClusterNode.Surroundings(authoriser, RemoteChunks.NONE, Clock.systemUTC(), random));
         node = opened;
         others.meet(opened);
-        MasterKey master = MasterKey.load(folder.resolve("master.key"), !opened.directory().holdsSecrets(), random);
+        MasterKey master = MasterKey.load(folder.resolve("master.key"), !opened.directory().holdsSecrets(),
+                MasterKeySource.LOCAL, random);
         SealedAccessKeys opening = SealedAccessKeys.open(opened.directory(), opened.directory()::accessKeys, master,
                 Clock.systemUTC(), "first-of-" + folder.getFileName());
         keys = opening;
@@ -217,7 +219,7 @@ final class SiteOnDisk implements AutoCloseable {
         stored = sites;
         pair = new SitePair(new SiteContext(opened, opened.reader(RemoteChunks.NONE), sites, opening,
                 new SealedIdentities(opened.directory(), master), new SealedFunctions(opened.directory(), master),
-                LocalTargets.NONE, settings, owner.cluster(), new PresentChoice(), new AlarmMap(),
+                new NoTargets(), settings, owner.cluster(), new PresentChoice(), new AlarmMap(),
                 others::ask,
                 new PairClock(), random, Duration.ofMinutes(5)), timeouts);
     }
@@ -254,12 +256,12 @@ final class SiteOnDisk implements AutoCloseable {
 
     SealedFunctions functions() throws IOException {
         return new SealedFunctions(node().directory(),
-                MasterKey.load(folder.resolve("master.key"), false, new SecureRandom()));
+                MasterKey.load(folder.resolve("master.key"), false, MasterKeySource.LOCAL, new SecureRandom()));
     }
 
     SealedIdentities identities() throws IOException {
         return new SealedIdentities(node().directory(),
-                MasterKey.load(folder.resolve("master.key"), false, new SecureRandom()));
+                MasterKey.load(folder.resolve("master.key"), false, MasterKeySource.LOCAL, new SecureRandom()));
     }
 
     Map<String, String> alarms() {
@@ -390,7 +392,7 @@ final class SiteOnDisk implements AutoCloseable {
     /** Has another site follow this one. */
     void pairWith(SiteOnDisk other, String... patterns) throws Exception {
         pair().add("b", List.of(other.endpoint()), other.pair().invite(Optional.empty()), "a");
-        pair().replicate(List.of(patterns), List.of());
+        pair().replicate(List.of(patterns), List.of(), List.of());
     }
 
     static RequestContext context() {
@@ -436,7 +438,8 @@ final class SiteOnDisk implements AutoCloseable {
 
     void rename(String bucket, String from, String to) throws Exception {
         store().rename(context(),
-                new FileOperations.RenameRequest(new ContainerName(bucket), new ObjectKey(from), new ObjectKey(to)));
+                new FileOperations.RenameRequest(new ContainerName(bucket), new ObjectKey(from), new ObjectKey(to),
+                        _ -> true, _ -> true, Optional.empty()));
     }
 
     byte[] read(String bucket, String key) throws Exception {

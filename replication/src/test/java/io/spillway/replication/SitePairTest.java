@@ -39,7 +39,6 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.Intervals;
-import io.spillway.replication.site.LocalTargets;
 import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.stream.ChangeReceiver;
@@ -171,7 +170,7 @@ class SitePairTest extends TwoSites {
             assertThat(
                     new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
                             new PointerVerifier(RemoteChunks.NONE, threads),
-                            LocalTargets.NONE).where(ref))
+                            new NoTargets()).where(ref))
                     .isInstanceOf(Message.Failed.class);
         }
         a.pairWith(b, "*");
@@ -258,7 +257,7 @@ class SitePairTest extends TwoSites {
                 }
             });
         } else {
-            a.pair().replicate(List.of("*"), List.of("pho*"));
+            a.pair().replicate(List.of("*"), List.of("pho*"), List.of());
         }
         awaitEqual(a, b, BUCKET);
         b.cutOff();
@@ -304,7 +303,7 @@ class SitePairTest extends TwoSites {
             a.put("large-" + i % 4, "k" + i, body);
         }
         a.pair().add("b", List.of(b.endpoint()), b.pair().invite(Optional.empty()), "a");
-        a.pair().replicate(List.of("*"), List.of("large-*"));
+        a.pair().replicate(List.of("*"), List.of("large-*"), List.of());
         try {
             await("the large ones are on their way", () -> large.get() >= 4);
             a.create(BUCKET);
@@ -385,14 +384,14 @@ class SitePairTest extends TwoSites {
         awaitEqual(a, b, BUCKET);
         b.cutOff();
         a.delete(BUCKET, "k", Optional.empty());
-        a.pair().replicate(List.of("others"), List.of());
+        a.pair().replicate(List.of("others"), List.of(), List.of());
         b.fail(SiteOnDisk.Fault.NONE);
         a.create("others");
         a.put("others", "k", bytes(10, 1));
         awaitEqual(a, b, "others");
         assertThat(b.read(BUCKET, "k")).isEqualTo(bytes(10, 1));
 
-        a.pair().replicate(List.of("*"), List.of());
+        a.pair().replicate(List.of("*"), List.of(), List.of());
         awaitEqual(a, b, BUCKET);
     }
 

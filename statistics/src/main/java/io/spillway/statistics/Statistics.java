@@ -17,6 +17,7 @@ import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.functions.api.UsageSource;
 import io.spillway.replication.status.ReplicationLag;
@@ -177,11 +178,7 @@ public final class Statistics implements UsageSource, AutoCloseable {
     public void close() {
         PeriodicTask.drain(tasks, LAST_SAVE);
         if (leader.getAsBoolean()) {
-            try {
-                Thread.startVirtualThread(this::save).join(LAST_SAVE);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
+            Waits.join(Thread.startVirtualThread(this::save), LAST_SAVE);
         }
     }
 }

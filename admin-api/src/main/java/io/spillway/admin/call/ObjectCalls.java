@@ -8,7 +8,6 @@ import io.spillway.admin.BucketsAnswer;
 import io.spillway.admin.Call;
 import io.spillway.admin.ExpiredAnswer;
 import io.spillway.admin.HistoryAnswer;
-import io.spillway.admin.ListingAnswer;
 import io.spillway.admin.LostAnswer;
 import io.spillway.admin.PlacementAnswer;
 
@@ -24,21 +23,12 @@ public final class ObjectCalls {
         return Call.get(BucketsAnswer.class, "/v1/buckets");
     }
 
-    public static Call<ListingAnswer> list(Map<String, ?> query) {
-        return Call.get(ListingAnswer.class, "/v1/objects").with(query);
-    }
-
     public static Call<HistoryAnswer> history(Map<String, ?> query) {
         return Call.get(HistoryAnswer.class, "/v1/history").with(query);
     }
 
     public static Call<PlacementAnswer> placement(Map<String, ?> query) {
         return Call.get(PlacementAnswer.class, "/v1/placement").with(query);
-    }
-
-    public static Call<PlacementAnswer.Download> presign(String bucket, String key, String host) {
-        return Call.post(PlacementAnswer.Download.class, "/v1/placement/download")
-                .with(Map.of("bucket", bucket, "key", key, "host", host));
     }
 
     public static Call<LostAnswer> lost(Map<String, ?> query) {

@@ -19,7 +19,6 @@ import java.util.function.Supplier;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.b2.B2CloudStore;
 import io.spillway.cloud.b2.B2CloudStore.B2Credentials;
 import io.spillway.cloud.b2.B2Settings;
@@ -138,14 +137,9 @@ final class DemoCloud {
         long files = 0;
         long bytes = 0;
         try (CloudStore store = opened.get()) {
-            Optional<ListCursor> at = Optional.of(ListCursor.START);
-            while (at.isPresent()) {
-                Listing page = store.list("", at.get(), PAGE);
-                for (Listing.Item item : page.items()) {
-                    files++;
-                    bytes += item instanceof Listing.Stored stored ? stored.length() : 0;
-                }
-                at = page.next();
+            for (Listing.Item item : store.listAll("", PAGE)) {
+                files++;
+                bytes += item instanceof Listing.Stored stored ? stored.length() : 0;
             }
             return new Footprint(files, bytes);
         } catch (CloudException e) {

@@ -1,19 +1,16 @@
 package io.spillway.demo;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The folder that a tour keeps everything in. A later tour replaces what an earlier one made there, and touches nothing
@@ -42,7 +39,7 @@ record DemoFolder(Path path) {
             Files.writeString(path.resolve(MARKER),
                     "Made by spillway demo; the next demo here removes what this one made.\n");
             for (Path made : folder.made()) {
-                remove(made);
+                FileTrees.delete(made);
             }
             return folder;
         } catch (IOException e) {
@@ -155,28 +152,5 @@ record DemoFolder(Path path) {
                 }
             }
         }
-    }
-
-    /** Removes a file or a folder with all in it, without following links out of it. */
-    private static void remove(Path top) throws IOException {
-        if (!Files.exists(top)) {
-            return;
-        }
-        Files.walkFileTree(top, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException e) throws IOException {
-                if (e != null) {
-                    throw e;
-                }
-                Files.delete(folder);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 }

@@ -3,9 +3,10 @@ package io.spillway.demo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
+
+import io.spillway.cluster.api.digest.Digests;
 
 /**
  * What an object's bytes are known by: SHA-256, as hex.
@@ -33,8 +34,8 @@ record Fingerprint(String whole, String middle) {
 
     /** A fingerprint in the making, for bytes that pass by. */
     static final class Making {
-        private final MessageDigest whole = sha256();
-        private final MessageDigest middle = sha256();
+        private final MessageDigest whole = Digests.sha256();
+        private final MessageDigest middle = Digests.sha256();
         private final Optional<Middle> range;
         private long position;
 
@@ -56,14 +57,6 @@ record Fingerprint(String whole, String middle) {
         Fingerprint done() {
             return new Fingerprint(HexFormat.of().formatHex(whole.digest()),
                     HexFormat.of().formatHex(middle.digest()));
-        }
-
-        private static MessageDigest sha256() {
-            try {
-                return MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java has SHA-256", e);
-            }
         }
     }
 

@@ -91,19 +91,6 @@ record ValueType<T>(String name, Function<String, T> reader) {
                 text -> text.isEmpty() ? Optional.empty() : Optional.of(type.reader.apply(text)));
     }
 
-    /** A duration as the configuration writes it: {@code 1h30m}; zero is {@code 0s}. */
-    static String write(Duration duration) {
-        StringBuilder text = new StringBuilder();
-        Duration rest = duration;
-        for (String unit : List.of("d", "h", "m", "s", "ms")) {
-            Duration one = DURATION_UNITS.getOrDefault(unit, Duration.ZERO);
-            long count = rest.dividedBy(one);
-            rest = rest.minus(one.multipliedBy(count));
-            text.append(count > 0 ? count + unit : "");
-        }
-        return text.isEmpty() ? "0s" : text.toString();
-    }
-
     private static Duration duration(String text) {
         Matcher matcher = DURATION_PART.matcher(text.toLowerCase(Locale.ROOT));
         Duration sum = Duration.ZERO;

@@ -153,12 +153,6 @@ public final class AdminKeys {
     /** A key, without its token. */
     public record Entry(String name, Role role, Instant created) {}
 
-    /** Reads the keys of a data directory; {@code owner} is its own token. */
-    public static AdminKeys open(Path dataDirectory, Secret owner, SecureRandom random, Clock clock)
-            throws CredentialsException {
-        return new AdminKeys(new KeyFile(dataDirectory), owner, random, clock);
-    }
-
     /** Needed only after another node has changed the file or the master key. */
     public void readAgain() {
         synchronized (loading) {

@@ -64,7 +64,7 @@ class AccessTest {
     @BeforeAll
     static void start() throws Exception {
         tier = TierOnDisk.open(folder);
-        keys = AdminKeys.open(folder, new Secret(OWNER), new SecureRandom(), Clock.systemUTC());
+        keys = new AdminKeys(new AdminKeys.KeyFile(folder), new Secret(OWNER), new SecureRandom(), Clock.systemUTC());
         server = start(AdminConfiguration.Metrics.OPEN, REQUEST_PATIENCE);
         Logger audit = (Logger) LoggerFactory.getLogger("spillway.audit");
         audit.setLevel(Level.INFO);

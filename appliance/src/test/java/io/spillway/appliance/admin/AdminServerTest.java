@@ -225,7 +225,7 @@ class AdminServerTest {
         return AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", port), Optional.empty(),
                         AdminConfiguration.Metrics.OPEN),
-                AdminKeys.open(folder, new Secret(TOKEN), new SecureRandom(), Clock.systemUTC()),
+                new AdminKeys(new AdminKeys.KeyFile(folder), new Secret(TOKEN), new SecureRandom(), Clock.systemUTC()),
                 OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), keys,
                         new AccessKeyGenerator(new SecureRandom()), tier.quotas(), Clock.systemUTC(), tier.routes(),
                         tier.metrics(new OneObjectView())));

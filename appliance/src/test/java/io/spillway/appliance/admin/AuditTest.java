@@ -51,7 +51,7 @@ class AuditTest {
     @BeforeEach
     void start() throws Exception {
         tier = TierOnDisk.open(folder);
-        keys = AdminKeys.open(folder, new Secret(OWNER), new SecureRandom(), Clock.systemUTC());
+        keys = new AdminKeys(new AdminKeys.KeyFile(folder), new Secret(OWNER), new SecureRandom(), Clock.systemUTC());
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
                 keys, OneObjectView.FACTS,

@@ -63,7 +63,7 @@ class EvacuationRoutesTest {
         tier = TierOnDisk.open(folder);
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
-                AdminKeys.open(folder, TOKEN, new SecureRandom(), Clock.systemUTC()),
+                new AdminKeys(new AdminKeys.KeyFile(folder), TOKEN, new SecureRandom(), Clock.systemUTC()),
                 OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), tier.keys(),
                         new AccessKeyGenerator(new SecureRandom()), tier.quotas(), Clock.systemUTC(), tier.routes(),
                         tier.metrics(new OneObjectView())));

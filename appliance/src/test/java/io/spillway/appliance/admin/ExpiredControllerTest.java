@@ -71,7 +71,8 @@ class ExpiredControllerTest {
             Candidate object = node.engine().candidates().current(bucket.ref(), new ObjectKey(key)).orElseThrow();
             due.add(new Expiry.Due(object.generation().key(), object.generation().version(), 1, object.touched()));
         }
-        assertThat(node.engine().expiry().expire(bucket.ref(), new Expiry.ByRule("p", 1, "old", 10), due).expired())
+        assertThat(node.engine().expiry()
+                .expire(bucket.ref(), new Expiry.ByRule("p", 1, "old", 10, Optional.empty()), due).expired())
                 .isEqualTo(2);
     }
 

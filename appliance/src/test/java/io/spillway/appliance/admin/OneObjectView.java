@@ -26,6 +26,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -53,7 +54,7 @@ public final class OneObjectView implements ClusterView {
     private static final List<ChunkReplica> REPLICAS = List
             .of(new ChunkReplica(new ChunkId("5".repeat(32)), NODE, VOLUME));
     private static final RemoteCopy COPY = new RemoteCopy("cold", "fingerprint", "bucket", "pack", Optional.of("v1"),
-            Optional.empty(), 0, 10);
+            Optional.empty(), 0, 10, 10);
 
     private static Configuration defaults() {
         try {
@@ -86,7 +87,8 @@ public final class OneObjectView implements ClusterView {
         }
         ObjectStat stat = new ObjectStat(ref.at(VERSION), Optional.empty(), 40, "etag", Instant.EPOCH,
                 ObjectAttributes.NONE,
-                new Tags(Map.of("project", "apollo")), List.of(), POLICY, ObjectStat.STANDARD, List.of());
+                new Tags(Map.of("project", "apollo")), List.of(), POLICY, ObjectStat.STANDARD, List.of(),
+                ObjectLock.NONE);
         return new ObjectPlacement(ACCOUNT, stat, List.of(),
                 List.of(new ObjectPlacement.Metachunk(0, 10, new Location.Local(REPLICAS), false),
                         new ObjectPlacement.Metachunk(10, 10, new Location.Both(new Location.Local(REPLICAS), COPY),

@@ -50,7 +50,7 @@ class PagesTest {
     @BeforeAll
     static void start() throws Exception {
         tier = TierOnDisk.open(folder);
-        keys = AdminKeys.open(folder, OWNER, new SecureRandom(), Clock.systemUTC());
+        keys = new AdminKeys(new AdminKeys.KeyFile(folder), OWNER, new SecureRandom(), Clock.systemUTC());
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
                 keys, OneObjectView.FACTS,

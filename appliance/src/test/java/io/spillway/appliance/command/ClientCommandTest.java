@@ -59,7 +59,7 @@ class ClientCommandTest {
         keys = tier.keys();
         server = AdminFixture.start(new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(),
                 AdminConfiguration.Metrics.OPEN),
-                AdminKeys.open(data, token, random, Clock.systemUTC()),
+                new AdminKeys(new AdminKeys.KeyFile(data), token, random, Clock.systemUTC()),
                 new Facts("1.2.3", OneObjectView.NODE, S3, Optional.empty(), data, OneObjectView.FACTS.configuration()),
                 new AdminFixture.Ports(new OneObjectView(), keys, new AccessKeyGenerator(random),
                         tier.quotas(), Clock.systemUTC(),
@@ -481,7 +481,8 @@ class ClientCommandTest {
         AdminConfiguration configuration = new AdminConfiguration(new HostPort("127.0.0.1", 0),
                 Optional.of(new Tls(certificate, key)), AdminConfiguration.Metrics.OPEN);
         try (AdminServer https = AdminFixture.start(configuration,
-                AdminKeys.open(other, secret, new SecureRandom(), Clock.systemUTC()), OneObjectView.FACTS,
+                new AdminKeys(new AdminKeys.KeyFile(other), secret, new SecureRandom(), Clock.systemUTC()),
+                OneObjectView.FACTS,
                 new AdminFixture.Ports(new OneObjectView(), keys, new AccessKeyGenerator(new SecureRandom()),
                         tier.quotas(), Clock.systemUTC(), tier.routes(), tier.metrics(new OneObjectView())))) {
             new RunFile(S3, https.address(), 1, Optional.of(certificate)).write(other);

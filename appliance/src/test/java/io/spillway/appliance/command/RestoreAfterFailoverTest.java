@@ -66,7 +66,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
         leading = primary.pair(first.cluster());
         leading.add("b", List.of(URI.create("http://127.0.0.1:" + door.getAddress().getPort())),
                 following.invite(Optional.empty()), "a");
-        leading.replicate(List.of("hot-*"), List.of());
+        leading.replicate(List.of("hot-*"), List.of(), List.of());
         await(() -> leading.status().orElseThrow().buckets().values().stream()
                 .filter(bucket -> bucket.whole() && bucket.late() == 0).count() == 2);
     }
@@ -196,7 +196,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     void aBucketThatWasCreatedAgainWithoutReplicationIsNotTakenForDeleted() throws Exception {
         deleteBucket(primary, "hot-2");
         await(() -> secondary.engine().findContainer(new ContainerName("hot-2")).isEmpty());
-        leading.replicate(List.of("hot-1"), List.of());
+        leading.replicate(List.of("hot-1"), List.of(), List.of());
         tier(primary, "hot-2", "k", "cold");
         backUp(primary, "cold");
         failOver();

@@ -46,7 +46,8 @@ class TieredObjectCommandsTest {
         tier.routes().runs().start();
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
-                AdminKeys.open(folder, AdminToken.ensure(folder, random), random, clock), OneObjectView.FACTS,
+                new AdminKeys(new AdminKeys.KeyFile(folder), AdminToken.ensure(folder, random), random, clock),
+                OneObjectView.FACTS,
                 new AdminFixture.Ports(tier.view(identity), tier.keys(), new AccessKeyGenerator(random), tier.quotas(),
                         clock, tier.routes(), tier.metrics(new OneObjectView())));
         new RunFile(OneObjectView.FACTS.s3(), server.address(), 1, Optional.empty()).write(folder);

@@ -22,6 +22,7 @@ import io.spillway.identity.credential.SessionClaims;
 import io.spillway.identity.sso.ExternalUser;
 import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.keys.MasterKey;
+import io.spillway.keys.MasterKeySource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,7 +58,8 @@ class CredentialExpiryTest {
 
     @Test
     void aDashboardLoginEndsWithItsSessionOrTheMasterKey() throws Exception {
-        MasterKey master = MasterKey.load(folder.resolve("master.key"), true, new SecureRandom());
+        MasterKey master = MasterKey.load(folder.resolve("master.key"), true, MasterKeySource.LOCAL,
+                new SecureRandom());
         var providers = new SingleSignOn(new Configuration.Builder().set("oidc.issuer=http://127.0.0.1")
                 .set("oidc.client-id=spillway").set("sso.authors=staff").build().sso(), master, clock);
         var alice = new ExternalUser("oidc:alice", "", "", Map.of(), List.of("staff"));

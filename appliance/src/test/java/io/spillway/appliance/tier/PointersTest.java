@@ -241,7 +241,7 @@ class PointersTest {
 
     private void pair() throws Exception {
         a.pair.add("b", List.of(b.endpoint()), b.pair.invite(Optional.empty()), "a");
-        a.pair.replicate(List.of("*"), List.of());
+        a.pair.replicate(List.of("*"), List.of(), List.of());
     }
 
     private void put(String key, int size) throws Exception {
@@ -313,7 +313,8 @@ class PointersTest {
                 clock.instant().plusSeconds(60));
         for (var rename : Map.of("large", "renamed", "small-0", "small-1").entrySet()) {
             a.node.store().rename(context, new FileOperations.RenameRequest(new ContainerName(BUCKET),
-                    new ObjectKey(rename.getKey()), new ObjectKey(rename.getValue())));
+                    new ObjectKey(rename.getKey()), new ObjectKey(rename.getValue()), _ -> true, _ -> true,
+                    Optional.empty()));
             expected.put(rename.getValue(), expected.remove(rename.getKey()));
         }
         await("all is there", () -> b.holds(expected));
@@ -384,7 +385,7 @@ class PointersTest {
     void aPointerIsNoCopyThatOutlivesTheObject() throws Exception {
         archiveAtBoth();
         awaitNoLag();
-        a.pair.replicate(List.of(), List.of());
+        a.pair.replicate(List.of(), List.of(), List.of());
         List<Intent.Generation> large = List.of(a.node.engine().candidates()
                 .current(a.bucket(), new ObjectKey("large")).orElseThrow().generation());
         await("it is refused",
@@ -402,7 +403,7 @@ class PointersTest {
         a.register(RULE.replace("policy: old", "policy: research").replace("account: default", "account: research"));
         addTarget(b, Map.of("read-only", "on"));
         a.pair.add("b", List.of(b.endpoint()), b.pair.invite(Optional.empty()), "a");
-        a.pair.replicate(List.of(BUCKET), List.of());
+        a.pair.replicate(List.of(BUCKET), List.of(), List.of());
         archive();
         a.node.routes().runs().ask("research", Optional.empty());
         assertThat(a.node.routes().runs().runDue()).isPositive();
@@ -411,13 +412,13 @@ class PointersTest {
         assertThat(keyOwners(a)).contains("default", "research");
         assertThat(keyOwners(b)).containsExactly("default");
 
-        a.pair.replicate(List.of("*"), List.of());
+        a.pair.replicate(List.of("*"), List.of(), List.of());
         TierOnDisk there = b.node.as(research);
         await("it can be read there", () -> reads(there, "secret", "plan"));
         assertThat(keyOwners(b)).containsExactly("default", "research");
 
         // Nobody hears of the account's buckets any more. That its key was destroyed, the other site hears all the same.
-        a.pair.replicate(List.of(BUCKET), List.of());
+        a.pair.replicate(List.of(BUCKET), List.of(), List.of());
         var _ = a.node.routes().encryption().shred(research);
         await("nobody can read it there", () -> !reads(there, "secret", "plan"));
         assertThat(keyOwners(b)).containsExactly("default");

@@ -178,9 +178,10 @@ public final class TierOnDisk implements AutoCloseable {
                 .forEach(beans::registerSingleton);
         beans.start();
         ClusterNode cluster = parts.add("cluster", ClusterNode.open(
-                ClusterConfiguration.of(folder.resolve("data/directory"), configuration.node().volumes(),
-                        new VolumeOwner(identity.cluster(), identity.node()))
-                        .withStorage(storage).withProfile(ClusterConfiguration.Profile.SMALL),
+                new ClusterConfiguration(folder.resolve("data/directory"), configuration.node().volumes(),
+                        new VolumeOwner(identity.cluster(), identity.node(), Set.of()), storage,
+                        ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.SMALL, Map.of(),
+                        Optional.empty()),
                 new ClusterNode.Surroundings((context, action, resource, stored) -> {
                     if (!context.access().isOperator()) {
                         new AccountAuthoriser().authorise(context, action, resource, stored);
@@ -252,7 +253,7 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** The cluster as it is, for tests that need more than a view that is made up. */
     public ClusterView view(NodeIdentity identity) {
-        return new NodeView(new VolumeOwner(identity.cluster(), identity.node()), StoragePolicies.single(),
+        return new NodeView(new VolumeOwner(identity.cluster(), identity.node(), Set.of()), StoragePolicies.single(),
                 cluster.conscience(), cluster.directory(), cluster.repair(), new AccountAuthoriser());
     }
 

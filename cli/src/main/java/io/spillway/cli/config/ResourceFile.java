@@ -15,7 +15,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.ResourceType;
 import io.spillway.admin.ResourcesAnswer.DeclaredResource;
 import io.spillway.admin.ResourcesAnswer.SettingProblem;
-import io.spillway.cluster.api.text.TextFile;
+import io.spillway.cli.tiering.PolicyCommand;
 import io.spillway.policy.yaml.OddCharacters;
 import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.YamlReader;
@@ -39,7 +39,7 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
     public record Reference(String source, String name) {}
 
     static ResourceFile read(ResourceType type, String name, Path path) throws RefusedException {
-        String text = text(path, "configuration file");
+        String text = PolicyCommand.readText(path, "configuration file");
         var file = new ResourceFile(type, name, path, new TreeMap<>(), new TreeMap<>(), new HashMap<>());
         if (type == ResourceType.POLICY) {
             file.settings.put(ResourceType.POLICY_TEXT, text.replace("\r\n", "\n"));
@@ -113,7 +113,8 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
             try {
                 if (at.source.equals("file")) {
                     values.put(secret.getKey(),
-                            text(folder.resolve(at.name), "secret file").replaceFirst("[\r\n]+$", ""));
+                            PolicyCommand.readText(folder.resolve(at.name), "secret file").replaceFirst("[\r\n]+$",
+                                    ""));
                 } else if (!environment.getOrDefault(at.name, "").isEmpty()) {
                     values.put(secret.getKey(), environment.getOrDefault(at.name, ""));
                 }
@@ -171,13 +172,5 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
         }
         return new Dump(DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).setSplitLines(false)
                 .setSchema(new CoreSchema()).build()).dumpToString(Map.of(key, value));
-    }
-
-    private static String text(Path path, String what) throws RefusedException {
-        try {
-            return TextFile.read(path, what);
-        } catch (TextFile.UnreadableException e) {
-            throw new RefusedException(String.valueOf(e.getMessage()));
-        }
     }
 }

@@ -35,21 +35,6 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
         }
     }
 
-    /** All defaults, on the normal profile. */
-    public static ClusterConfiguration of(Path directory, List<Path> volumes, VolumeOwner identity) {
-        return new ClusterConfiguration(directory, volumes, identity, Storage.DEFAULT, Services.DEFAULT, Profile.NORMAL,
-                Map.of(),
-                Optional.empty());
-    }
-
-    public ClusterConfiguration withStorage(Storage other) {
-        return new ClusterConfiguration(directory, volumes, identity, other, services, profile, accountLimits, member);
-    }
-
-    public ClusterConfiguration withProfile(Profile other) {
-        return new ClusterConfiguration(directory, volumes, identity, storage, services, other, accountLimits, member);
-    }
-
     /**
      * How bytes are kept.
      *

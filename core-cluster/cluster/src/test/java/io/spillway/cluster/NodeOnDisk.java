@@ -7,6 +7,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -33,7 +35,7 @@ public record NodeOnDisk(Path folder, VolumeOwner owner, int inlineBytes) {
 
     public static NodeOnDisk in(Path folder) throws ChunkException {
         NodeOnDisk node = new NodeOnDisk(folder,
-                new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID())), 8 << 10);
+                new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID()), Set.of()), 8 << 10);
         for (Path volume : node.volumes()) {
             DirectoryChunkVolume.initialise(volume,
                     new VolumeIdentity(node.owner.cluster(), node.owner.node(), new VolumeId(UUID.randomUUID())));
@@ -68,7 +70,9 @@ public record NodeOnDisk(Path folder, VolumeOwner owner, int inlineBytes) {
                 1000,
                 Duration.ofDays(36_500));
         return ClusterNode.open(
-                ClusterConfiguration.of(folder.resolve("directory"), volumes(), owner).withStorage(storage),
+                new ClusterConfiguration(folder.resolve("directory"), volumes(), owner, storage,
+                        ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.NORMAL, Map.of(),
+                        Optional.empty()),
                 new ClusterNode.Surroundings(authoriser, RemoteChunks.NONE, clock, ticks, new SecureRandom()));
     }
 }

@@ -59,11 +59,6 @@ public final class MasterKey {
         this.keys = source.keys(entries);
     }
 
-    /** Reads or creates a key without Vault. */
-    public static MasterKey load(Path file, boolean mayCreate, SecureRandom random) throws IOException {
-        return load(file, mayCreate, MasterKeySource.LOCAL, random);
-    }
-
     /**
      * Reads the key, or makes one.
      *

@@ -30,29 +30,6 @@ public final class MasterKeyRotation {
 
     /** The other nodes of the appliance. */
     public interface Others {
-        /** A node that is alone. */
-        Others NONE = new Others() {
-            @Override
-            public boolean areThere() {
-                return false;
-            }
-
-            @Override
-            public long term() {
-                return 0;
-            }
-
-            @Override
-            public void unite() {
-                // It has its own files.
-            }
-
-            @Override
-            public void awaitWrites() {
-                // All are its own.
-            }
-        };
-
         boolean areThere();
 
         /** It changes whenever another node begins to lead. */

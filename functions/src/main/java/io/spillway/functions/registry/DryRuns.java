@@ -24,6 +24,7 @@ import io.spillway.functions.api.Invocation;
 import io.spillway.functions.api.Invoker;
 import io.spillway.functions.api.Outcome;
 import io.spillway.functions.api.Trigger;
+import io.spillway.line.BulkInput;
 
 /** Runs a function once without effects, as its trigger would. */
 public final class DryRuns {
@@ -91,17 +92,11 @@ public final class DryRuns {
                 .map(Map.Entry::getValue).orElse("Batch");
     }
 
-    private static final class Input extends InputStream {
+    private static final class Input extends BulkInput {
         private final ObjectContent content;
 
         Input(ObjectContent content) {
             this.content = content;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = readNBytes(1);
-            return one.length == 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

@@ -25,6 +25,7 @@ import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.identity.sso.SsoSettings;
 import io.spillway.identity.store.EntityStore;
 import io.spillway.keys.MasterKey;
+import io.spillway.keys.MasterKeySource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class IamServiceTest implements IamService.Observer {
     void createAUserAndARole(@TempDir Path folder) throws Exception {
         var random = new SecureRandom();
         directory = DirectoryEngine.open(DirectorySettings.in(folder.resolve("directory")), Clock.systemUTC(), random);
-        MasterKey master = MasterKey.load(folder.resolve("master.key"), true, random);
+        MasterKey master = MasterKey.load(folder.resolve("master.key"), true, MasterKeySource.LOCAL, random);
         var keys = SealedAccessKeys.open(directory, directory::accessKeys, master, Clock.systemUTC(), "none");
         keys.add(new AccessKey(OWNER.accessKeyId(), new Secret("hush"), new AccountName("default")), Optional.empty());
         var store = new EntityStore(new SealedIdentities(directory, master));

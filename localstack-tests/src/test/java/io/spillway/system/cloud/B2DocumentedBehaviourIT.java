@@ -46,7 +46,7 @@ final class B2DocumentedBehaviourIT {
             B2Credentials key = buckets.key(allowed, B2Buckets.PREFIX, B2Buckets.NEEDED);
             for (String bucket : allowed) {
                 try (CloudStore store = buckets.store(bucket, key, B2Settings.DEFAULT)) {
-                    ProbeReport report = new TargetProbe(store).run();
+                    ProbeReport report = new TargetProbe(store).run(TargetProbe.Depth.BASIC, _ -> {});
                     assertThat(report.usable()).as("%s", report).isTrue();
                 }
             }

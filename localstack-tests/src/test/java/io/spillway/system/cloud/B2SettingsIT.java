@@ -94,7 +94,7 @@ final class B2SettingsIT {
             assertThat(finding.remedy()).contains("take our prefix out of the rule");
         });
         try (CloudStore store = buckets.store(bucket)) {
-            assertThat(new TargetProbe(store).run().usable()).isFalse();
+            assertThat(new TargetProbe(store).run(TargetProbe.Depth.BASIC, _ -> {}).usable()).isFalse();
         }
     }
 
@@ -139,7 +139,7 @@ final class B2SettingsIT {
     void aKeyOfThisBucketAndPrefixWithTheLeastCapabilitiesIsEnough() throws Exception {
         B2Credentials key = buckets.key(bucket, B2Buckets.PREFIX, B2Buckets.NEEDED);
         try (CloudStore store = buckets.store(bucket, key, B2Settings.DEFAULT)) {
-            ProbeReport report = new TargetProbe(store).run();
+            ProbeReport report = new TargetProbe(store).run(TargetProbe.Depth.BASIC, _ -> {});
             assertThat(report.usable()).as("%s", report).isTrue();
             StoredObject large = put(store, new PatternSource(LARGE, 1));
             assertThat(store.stat(large.ref().ref()).provesSameAs(large)).isTrue();
@@ -153,11 +153,12 @@ final class B2SettingsIT {
         List<String> others = B2Buckets.NEEDED.stream().filter(one -> !one.equals(lacking)).toList();
         try (CloudStore store = buckets.store(bucket, buckets.key(bucket, B2Buckets.PREFIX, others),
                 B2Settings.DEFAULT)) {
-            assertThat(new TargetProbe(store).run().findings()).singleElement().satisfies(finding -> {
-                assertThat(finding.severity()).isEqualTo(Severity.DANGER);
-                assertThat(finding.what()).contains("capability " + lacking);
-                assertThat(finding.remedy()).contains(B2Buckets.NEEDED);
-            });
+            assertThat(new TargetProbe(store).run(TargetProbe.Depth.BASIC, _ -> {}).findings()).singleElement()
+                    .satisfies(finding -> {
+                        assertThat(finding.severity()).isEqualTo(Severity.DANGER);
+                        assertThat(finding.what()).contains("capability " + lacking);
+                        assertThat(finding.remedy()).contains(B2Buckets.NEEDED);
+                    });
         }
     }
 
@@ -188,10 +189,11 @@ final class B2SettingsIT {
     void aKeyOfAnotherPrefixOrBucketIsNamed() throws Exception {
         B2Credentials elsewhere = buckets.key(bucket, "elsewhere/", B2Buckets.NEEDED);
         try (CloudStore store = buckets.store(bucket, elsewhere, B2Settings.DEFAULT)) {
-            assertThat(new TargetProbe(store).run().findings()).singleElement().satisfies(finding -> {
-                assertThat(finding.severity()).isEqualTo(Severity.DANGER);
-                assertThat(finding.what()).contains("limited to names that begin with \"elsewhere/\"");
-            });
+            assertThat(new TargetProbe(store).run(TargetProbe.Depth.BASIC, _ -> {}).findings()).singleElement()
+                    .satisfies(finding -> {
+                        assertThat(finding.severity()).isEqualTo(Severity.DANGER);
+                        assertThat(finding.what()).contains("limited to names that begin with \"elsewhere/\"");
+                    });
             assertThatThrownBy(() -> put(store, new BytesSource(new byte[3])))
                     .isInstanceOf(CloudException.AccessDenied.class);
         }

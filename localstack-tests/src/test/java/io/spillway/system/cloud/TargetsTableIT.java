@@ -64,7 +64,7 @@ final class TargetsTableIT {
 
     private static List<Ability> found(CloudStore opened) {
         try (CloudStore store = opened) {
-            ProbeReport report = new TargetProbe(store).run();
+            ProbeReport report = new TargetProbe(store).run(TargetProbe.Depth.BASIC, _ -> {});
             assertThat(report.usable()).as("%s", report).isTrue();
             return report.abilities();
         }

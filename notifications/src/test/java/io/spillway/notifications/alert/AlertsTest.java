@@ -16,6 +16,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.spillway.cluster.account.SealedTexts;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.keys.MasterKey;
+import io.spillway.keys.MasterKeySource;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmNotice;
 import org.junit.jupiter.api.AfterEach;
@@ -67,7 +68,8 @@ class AlertsTest implements Alerts.Source {
         });
         chat.start();
         store = new ChannelStore(
-                new SealedTexts(texts, MasterKey.load(folder.resolve("master.key"), true, new SecureRandom())));
+                new SealedTexts(texts,
+                        MasterKey.load(folder.resolve("master.key"), true, MasterKeySource.LOCAL, new SecureRandom())));
         restart();
         alerts.put(channel(true));
     }

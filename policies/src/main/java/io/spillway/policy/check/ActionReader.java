@@ -181,15 +181,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
 
     private Optional<Duration> keepLocal(Yaml node) {
         return Fields.of("\"keep\"", node, Set.of("local"), Set.of(), problems).flatMap(
-                keep -> keep.requiredText("local", DurationText.REMEDY)).flatMap(this::duration);
-    }
-
-    private Optional<Duration> duration(Yaml.Scalar scalar) {
-        Optional<Duration> duration = DurationText.parse(scalar.text());
-        if (duration.isEmpty()) {
-            problems.add(scalar.at(), "\"" + scalar.text() + "\" is not a duration that a policy can use",
-                    DurationText.REMEDY);
-        }
-        return duration;
+                keep -> keep.requiredText("local", DurationText.REMEDY))
+                .flatMap(written -> TimesReader.duration(written, problems));
     }
 }

@@ -95,10 +95,11 @@ record TimesReader(ZoneId zone, Problems problems) {
     }
 
     Duration minStay(Fields policy) {
-        return policy.optionalText("minStay", DurationText.REMEDY).flatMap(this::duration).orElse(Duration.ZERO);
+        return policy.optionalText("minStay", DurationText.REMEDY).flatMap(written -> duration(written, problems))
+                .orElse(Duration.ZERO);
     }
 
-    private Optional<Duration> duration(Yaml.Scalar written) {
+    static Optional<Duration> duration(Yaml.Scalar written, Problems problems) {
         Optional<Duration> duration = DurationText.parse(written.text());
         if (duration.isEmpty()) {
             problems.add(written.at(), "\"" + written.text() + "\" is not a duration that a policy can use",

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.DivergentChange.Count;
@@ -197,7 +198,7 @@ public final class DivergentChanges {
 
     /** Merges locks whenever this site is the primary, until the thread is interrupted. */
     public void mergeLocks() {
-        while (Intervals.sleep(Intervals.BEAT)) {
+        while (Waits.sleep(Intervals.BEAT)) {
             try {
                 Optional<Cursor> next = Optional.of(Cursor.START);
                 while (next.isPresent() && total().unmerged() > 0 && isPrimary()) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section.Standing;
@@ -414,7 +415,7 @@ public final class SiteRoles {
         ask(terms);
         Optional<Site> writing = writing();
         while (writing.isEmpty()) {
-            if (closed || !Intervals.sleep(Intervals.PAUSE)) {
+            if (closed || !Waits.sleep(Intervals.PAUSE)) {
                 throw new IOException("the appliance stops");
             }
             writing = writing();
@@ -437,7 +438,7 @@ public final class SiteRoles {
         boolean talking = false;
         while (!talking && site().role() != Role.WRITES && isThere()
                 && members.clock().instant().isBefore(begun.plus(ASKING))) {
-            if (closed || !Intervals.sleep(Intervals.PAUSE)) {
+            if (closed || !Waits.sleep(Intervals.PAUSE)) {
                 throw new IOException("the appliance stops");
             }
             talking = heard().filter(begun.plus(ON_THE_WAY)::isBefore).isPresent();

@@ -6,10 +6,10 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.stream.Stream;
+
+import io.spillway.cluster.api.digest.Digests;
 
 /** The release archive that a new instance installs. */
 final class SitePackage {
@@ -50,12 +50,9 @@ final class SitePackage {
         if (!Files.isRegularFile(file)) {
             throw new ProvisioningException("there is no package " + file);
         }
-        try (InputStream bytes = new DigestInputStream(Files.newInputStream(file),
-                MessageDigest.getInstance("SHA-256"))) {
+        try (InputStream bytes = new DigestInputStream(Files.newInputStream(file), Digests.sha256())) {
             bytes.transferTo(OutputStream.nullOutputStream());
             return HexFormat.of().formatHex(((DigestInputStream) bytes).getMessageDigest().digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.registry.SealedSites.Site;
@@ -89,7 +90,7 @@ public final class TargetClaims {
         wake.release();
         long end = System.nanoTime() + WAIT.toNanos();
         while (!results.keySet().containsAll(pending(peer)) && System.nanoTime() - end < 0
-                && Intervals.sleep(Intervals.PAUSE)) {
+                && Waits.sleep(Intervals.PAUSE)) {
             // The claims run on their own thread.
         }
         pending(peer).forEach(

@@ -11,15 +11,4 @@ public final class Intervals {
     public static final Duration RETRY = Duration.ofSeconds(1);
 
     private Intervals() {}
-
-    /** Returns false if the thread was interrupted. */
-    public static boolean sleep(Duration pause) {
-        try {
-            Thread.sleep(pause);
-            return true;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-    }
 }

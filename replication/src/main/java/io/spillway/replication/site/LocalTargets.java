@@ -11,49 +11,6 @@ import io.spillway.cluster.api.name.AccountName;
 
 /** The targets of this site. What both sites can read goes from one to the other as a pointer. */
 public interface LocalTargets {
-    /** Of a site without any. */
-    LocalTargets NONE = new LocalTargets() {
-        @Override
-        public Map<String, String> fingerprints() {
-            return Map.of();
-        }
-
-        @Override
-        public List<String> readOnly() {
-            return List.of();
-        }
-
-        @Override
-        public void lookAgain() {
-            // There is nothing to look at.
-        }
-
-        @Override
-        public RemoteChunks chunks() {
-            return RemoteChunks.NONE;
-        }
-
-        @Override
-        public String keys(Set<AccountName> accounts) {
-            return "";
-        }
-
-        @Override
-        public String sseKeys(Set<AccountName> accounts) {
-            return "";
-        }
-
-        @Override
-        public boolean lacksKey(String id) {
-            return true;
-        }
-
-        @Override
-        public void takeKeys(String keys, Predicate<AccountName> shared) {
-            // Nothing is encrypted with them here.
-        }
-    };
-
     /** Whether the namespace has a target, shared or not. */
     default boolean hasAny() {
         return !fingerprints().isEmpty();

@@ -27,6 +27,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section;
@@ -199,7 +200,7 @@ public final class Replicator implements AutoCloseable {
             settings.sentExemptions();
         } catch (IOException | ObjectStoreException e) {
             LOG.warn("The secondary still lacks exemptions of older objects; retrying: {}", e.getMessage());
-            boolean _ = Intervals.sleep(HOPELESS);
+            boolean _ = Waits.sleep(HOPELESS);
         } finally {
             sendsExemptions.set(false);
         }
@@ -289,7 +290,7 @@ public final class Replicator implements AutoCloseable {
             } catch (IOException | ObjectStoreException e) {
                 problems.put(container, String.valueOf(e.getMessage()));
                 unheard.add(container);
-                boolean _ = Intervals.sleep(Intervals.RETRY);
+                boolean _ = Waits.sleep(Intervals.RETRY);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -338,7 +339,7 @@ public final class Replicator implements AutoCloseable {
             left.forEach(this::send);
             settings.step(site);
             functions.step();
-            if (!Intervals.sleep(Intervals.PAUSE)) {
+            if (!Waits.sleep(Intervals.PAUSE)) {
                 throw new IOException("the appliance stops");
             }
             left = unsettled();
@@ -499,7 +500,7 @@ public final class Replicator implements AutoCloseable {
     /** Waits until nothing of the bucket is on its way; then nothing is until it is taken out of {@link #sending}. */
     private void awaitTurn(ContainerRef container) throws IOException {
         while (!sending.add(container)) {
-            if (!Intervals.sleep(Intervals.PAUSE)) {
+            if (!Waits.sleep(Intervals.PAUSE)) {
                 throw new IOException("the appliance stops");
             }
         }

@@ -17,7 +17,6 @@ import io.spillway.cloud.api.CloudReader;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudRemover;
 import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.Listing.ListCursor;
 
 /**
  * The backups of one file, as a target lists them. An increment's name has its parent's, so chains need no further request.
@@ -52,12 +51,7 @@ public record StoredBackups(List<Entry> all) {
 
     public static StoredBackups in(CloudReader target, String folder) throws CloudException {
         List<Entry> found = new ArrayList<>();
-        Optional<ListCursor> at = Optional.of(ListCursor.START);
-        while (at.isPresent()) {
-            Listing page = target.list(folder, at.get(), CloudRemover.MAX_DELETES);
-            page.items().forEach(item -> Entry.of(item).ifPresent(found::add));
-            at = page.next();
-        }
+        target.listAll(folder, CloudRemover.MAX_DELETES).forEach(item -> Entry.of(item).ifPresent(found::add));
         return new StoredBackups(found);
     }
 

@@ -7,7 +7,6 @@ import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
@@ -16,6 +15,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.encryption.EncryptionKey;
 import io.spillway.tier.encryption.Sections.Block;
 import io.spillway.tier.pack.PackName.DataKey;
@@ -79,9 +79,7 @@ final class EncryptedObject {
         }
 
         private static int crc(byte[] header) {
-            CRC32C crc = new CRC32C();
-            crc.update(header, 0, HEADER_BYTES - Integer.BYTES);
-            return (int) crc.getValue();
+            return Digests.crc32c(ByteBuffer.wrap(header, 0, HEADER_BYTES - Integer.BYTES));
         }
 
         /** Bytes of the header and the table. */

@@ -31,10 +31,6 @@ import io.spillway.tier.target.Targets;
  */
 public record TieringPorts(Directory directory, Store store, Targets targets, PolicyVersions policies,
         SiteCopies copies, Node node, Directory led) {
-    public TieringPorts(Directory directory, Store store, Targets targets, PolicyVersions policies, SiteCopies copies,
-            Node node) {
-        this(directory, store, targets, policies, copies, node, directory);
-    }
 
     /**
      * The directory's rows.

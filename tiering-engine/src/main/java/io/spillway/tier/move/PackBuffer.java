@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.spillway.line.BulkInput;
 import io.spillway.line.TransferMemory;
 
 /**
@@ -73,12 +74,7 @@ interface PackBuffer extends AutoCloseable {
         @Override
         public InputStream open(long offset) {
             ByteBuffer rest = memory.asSlice(offset, length.get() - offset).asByteBuffer();
-            return new InputStream() {
-                @Override
-                public int read() {
-                    return rest.hasRemaining() ? Byte.toUnsignedInt(rest.get()) : -1;
-                }
-
+            return new BulkInput() {
                 @Override
                 public int read(byte[] into, int from, int wanted) {
                     int some = Math.min(wanted, rest.remaining());

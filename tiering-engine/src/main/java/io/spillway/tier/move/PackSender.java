@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -15,6 +14,7 @@ import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.TransitionState.Attempt;
@@ -85,9 +85,7 @@ final class PackSender implements AutoCloseable {
             for (int i = 0; i < crcs.length; i++) {
                 long at = (long) i * block.length;
                 int size = in.readNBytes(block, 0, (int) Math.min(block.length, identity.length() - at));
-                CRC32C crc = new CRC32C();
-                crc.update(block, 0, size);
-                crcs[i] = (int) crc.getValue();
+                crcs[i] = Digests.crc32c(ByteBuffer.wrap(block, 0, size));
                 ByteBuffer plain = ByteBuffer.wrap(block, 0, size);
                 ByteBuffer frame = compressor.map(with -> with.compress(block, 0, size)).orElse(plain);
                 int frameBytes = frame.remaining();

@@ -3,11 +3,12 @@ package io.spillway.tier.pack;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
-import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.CloudLabel;
 import io.spillway.cloud.api.CloudSource;
-import io.spillway.cloud.api.RunningChecksum;
 
 /** The bytes of one version as they are, ready to be sent. */
 public final class NativeObject implements CloudSource {
@@ -29,18 +30,19 @@ public final class NativeObject implements CloudSource {
      * @throws PackContentException if the content is not what the identities say
      */
     public static NativeObject of(PackLayout layout, PackContent content) throws IOException {
-        RunningChecksum crc = RunningChecksum.of(Checksum.Algorithm.CRC32C);
+        var crc = new CRC32C();
         ByteBuffer block = ByteBuffer.allocate(PackFormat.BLOCK_BYTES);
         try (InputStream in = content.open(0); BlockDecompressor none = new BlockDecompressor()) {
             for (PackLayout.Entry entry : layout.entries()) {
-                byte[] _ = PackDigest.readEntry(new PackDigest.Summed(in, crc::update), entry.identity(), none, block);
+                byte[] _ = PackDigest.readEntry(new CheckedInputStream(in, crc), entry.identity(), none, block);
             }
             if (in.read() >= 0) {
                 throw new PackContentException("the version has more bytes than its metadata says", null);
             }
         }
         PackLayout.Entry last = layout.entries().getLast();
-        return new NativeObject(last.contentOffset() + last.identity().length(), crc.hex(), content, CloudLabel.NONE);
+        return new NativeObject(last.contentOffset() + last.identity().length(),
+                HexFormat.of().toHexDigits((int) crc.getValue()), content, CloudLabel.NONE);
     }
 
     /** The same bytes with a label. */

@@ -1,16 +1,15 @@
 package io.spillway.tier.pack;
 
 import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-
-import io.spillway.cloud.api.Checksum;
-import io.spillway.cloud.api.RunningChecksum;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
 /**
  * What only reading the version can tell: the block CRCs of each entry, and the checksum of the pack. Made by a first
@@ -20,23 +19,18 @@ import io.spillway.cloud.api.RunningChecksum;
  * @param crc32c CRC-32C of the whole pack, lower-case hex; empty if nobody wants it
  */
 record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
-    /** Takes in what is read, for the checksum of the whole if there is to be one. */
-    interface Sum {
-        void update(byte[] bytes, int from, int length);
-    }
-
     /** With the checksum of the whole. */
     static PackDigest of(PackLayout layout, PackContent content) throws IOException {
-        RunningChecksum pack = RunningChecksum.of(Checksum.Algorithm.CRC32C);
-        List<byte[]> tables = tables(layout, content, pack::update);
-        return new PackDigest(tables, Optional.of(pack.hex()));
+        var pack = new CRC32C();
+        List<byte[]> tables = tables(layout, content, Optional.of(pack));
+        return new PackDigest(tables, Optional.of(HexFormat.of().toHexDigits((int) pack.getValue())));
     }
 
     static PackDigest ofEntries(PackLayout layout, PackContent content) throws IOException {
-        return new PackDigest(tables(layout, content, (_, _, _) -> {}), Optional.empty());
+        return new PackDigest(tables(layout, content, Optional.empty()), Optional.empty());
     }
 
-    private static List<byte[]> tables(PackLayout layout, PackContent content, Sum pack)
+    private static List<byte[]> tables(PackLayout layout, PackContent content, Optional<CRC32C> pack)
             throws IOException {
         update(pack, layout.header());
         var tables = new ArrayList<byte[]>(layout.entries().size());
@@ -44,7 +38,8 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
         try (InputStream in = content.open(0); BlockDecompressor decompressor = new BlockDecompressor()) {
             for (PackLayout.Entry entry : layout.entries()) {
                 update(pack, IdentityCodec.encode(entry.identity()));
-                byte[] table = readEntry(new Summed(in, pack), entry.identity(), decompressor, block);
+                byte[] table = readEntry(pack.isPresent() ? new CheckedInputStream(in, pack.get()) : in,
+                        entry.identity(), decompressor, block);
                 update(pack, table);
                 tables.add(table);
             }
@@ -57,8 +52,8 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
         return tables;
     }
 
-    private static void update(Sum pack, byte[] part) {
-        pack.update(part, 0, part.length);
+    private static void update(Optional<CRC32C> pack, byte[] bytes) {
+        pack.ifPresent(crc -> crc.update(bytes));
     }
 
     /** What was compressed is made what it was, so that nothing leaves which cannot come back. */
@@ -84,28 +79,5 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
                     null);
         }
         return PackFormat.table(crcs);
-    }
-
-    /** Adds to a checksum what is read. */
-    static final class Summed extends FilterInputStream {
-        private final Sum sum;
-
-        Summed(InputStream in, Sum sum) {
-            super(in);
-            this.sum = sum;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-        }
-
-        @Override
-        public int read(byte[] into, int offset, int length) throws IOException {
-            int read = in.read(into, offset, length);
-            sum.update(into, offset, Math.max(0, read));
-            return read;
-        }
     }
 }

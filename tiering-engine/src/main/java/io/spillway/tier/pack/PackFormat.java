@@ -3,7 +3,6 @@ package io.spillway.tier.pack;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.zip.CRC32C;
 
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.name.ClusterId;
@@ -43,16 +42,12 @@ final class PackFormat {
     }
 
     static int crc(byte[] bytes, int offset, int length) {
-        var crc = new CRC32C();
-        crc.update(bytes, offset, length);
-        return (int) crc.getValue();
+        return Digests.crc32c(ByteBuffer.wrap(bytes, offset, length));
     }
 
     /** Puts the CRC of what the buffer holds so far, which fills it, and returns the whole. */
     static byte[] seal(ByteBuffer buffer) {
-        var crc = new CRC32C();
-        crc.update(buffer.duplicate().flip());
-        buffer.putInt((int) crc.getValue()).flip();
+        buffer.putInt(Digests.crc32c(buffer.duplicate().flip())).flip();
         var sealed = new byte[buffer.remaining()];
         buffer.get(sealed);
         return sealed;

@@ -95,13 +95,6 @@ public final class PackReader {
         }
     }
 
-    /** Reads the whole pack and checks every block. */
-    public void verify() throws IOException {
-        for (PackLayout.Entry entry : entries) {
-            copy(entry, OutputStream.nullOutputStream());
-        }
-    }
-
     private static int[] table(PackBytes bytes, long offset, long metachunkBytes, String entry) throws IOException {
         int length = PackFormat.tableBytes(metachunkBytes);
         byte[] table = PackFrame.read(bytes, offset, length, "the block checksums of " + entry);

@@ -53,14 +53,4 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
     public Optional<Instant> settingsAsOf() {
         return namespace.map(CloudKey::new).flatMap(BackupName::of).map(BackupName::made);
     }
-
-    /** Whether everything that the backups speak of is there again. */
-    public boolean complete() {
-        return namespace.isPresent() && reach.unread().isEmpty() && reach.lost().isEmpty() && reach.emptied().isEmpty()
-                && unusable.isEmpty()
-                && notBrought.isEmpty() && others.isEmpty()
-                && rebuilt.dropped().equals(Rebuilt.Dropped.NOTHING) && rebuilt.totals().lost() == 0
-                && rebuilt.totals().abortedUploads() == 0
-                && rebuilt.findings().stream().allMatch(Rebuilt.Finding.Removed.class::isInstance);
-    }
 }

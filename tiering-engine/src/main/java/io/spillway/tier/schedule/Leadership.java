@@ -3,7 +3,6 @@ package io.spillway.tier.schedule;
 import java.util.Optional;
 
 import io.spillway.cluster.api.schedule.Peers;
-import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.tier.journal.BucketEpochs;
 
 /** Whether this node is the one that runs the engine, and under which epoch. */
@@ -19,20 +18,5 @@ public interface Leadership extends BucketEpochs {
     /** Where people find this node among the others; empty if it is alone. */
     default Optional<String> place() {
         return Optional.empty();
-    }
-
-    /** A node that is alone. */
-    static Leadership always(Epoch epoch) {
-        return new Leadership() {
-            @Override
-            public boolean isOurs() {
-                return true;
-            }
-
-            @Override
-            public Epoch epoch() {
-                return epoch;
-            }
-        };
     }
 }

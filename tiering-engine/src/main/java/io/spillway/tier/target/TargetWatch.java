@@ -21,10 +21,8 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudReader;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
-import io.spillway.cloud.api.CloudReader.UploadListing;
 import io.spillway.cloud.api.CloudRef;
-import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cloud.api.ForwardingCloudReader;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.pair.PairedReader;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -40,7 +38,6 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.line.Line;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
@@ -340,12 +337,7 @@ public final class TargetWatch {
         CloudReader reader = given instanceof PairedReader pair
                 ? pair.telling((member, key) -> damaged(TargetRecords.members(target).get(member), key))
                 : given;
-        return new CloudReader() {
-            @Override
-            public Optional<Line> line() {
-                return reader.line();
-            }
-
+        return new ForwardingCloudReader(reader) {
             @Override
             public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
                 try {
@@ -354,26 +346,6 @@ public final class TargetWatch {
                     failed(new Missed(target, ref), e);
                     throw e;
                 }
-            }
-
-            @Override
-            public StoredObject stat(CloudRef ref) throws CloudException {
-                return reader.stat(ref);
-            }
-
-            @Override
-            public StoredObject recorded(CloudRef ref) throws CloudException {
-                return reader.recorded(ref);
-            }
-
-            @Override
-            public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
-                return reader.list(prefix, after, limit);
-            }
-
-            @Override
-            public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
-                return reader.uploads(prefix, after, limit);
             }
         };
     }

@@ -476,10 +476,11 @@ class NativeLayoutTest extends EngineScenario {
 
     private void plan(Generation version) {
         try {
-            assertThat(node.directory().transitions().plan(new IntentId(
-                    HexId.inOrderOfTime(now().toEpochMilli(), new Random(version.length()))),
-                    node.bucket().ref(), version, new Cause.ByRequest("test", now()),
-                    new Movement.Tier("cold", node.cloud().identity().fingerprint(), "COLD", Duration.ZERO)))
+            assertThat(node.directory().transitions().plan(node.bucket().ref(), new Cause.ByRequest("test", now()),
+                    new Movement.Tier("cold", node.cloud().identity().fingerprint(), "COLD", Duration.ZERO),
+                    Map.of(new IntentId(
+                            HexId.inOrderOfTime(now().toEpochMilli(), new Random(version.length()))), version))
+                    .stream().findFirst())
                     .isPresent();
         } catch (ObjectStoreException e) {
             throw new IllegalStateException(e);

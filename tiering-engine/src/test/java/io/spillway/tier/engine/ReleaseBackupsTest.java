@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cloud.api.CloudKey;
@@ -97,7 +98,8 @@ class ReleaseBackupsTest extends EngineScenario {
         Recorded last = backups.recorded(node.bucket().ref()).getFirst();
         RemoteObject object = last.object();
         backups.record(node.bucket().ref(), new RemoteObject(object.target(), object.fingerprint(), object.bucket(),
-                object.key(), object.version(), object.etag(), length, object.crc32c()), last.sequence());
+                object.key(), object.version(), object.etag(), length, object.crc32c()), last.sequence(),
+                Optional.empty());
     }
 
     @Test

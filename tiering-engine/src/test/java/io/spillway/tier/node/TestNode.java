@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -79,7 +80,6 @@ import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tier.run.PolicyVersions;
-import io.spillway.tier.schedule.Leadership;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
@@ -269,14 +269,16 @@ public final class TestNode implements AutoCloseable {
         var third = new Target("far", "FAR", farFaults.apply(far), () -> farOwnership.confirm(farOwner), setup.keys(),
                 Compression.off());
         var directory = cluster.directory();
-        var ports = new TieringPorts(TestPorts.directory(cluster, damaged, large, reads),
+        var view = TestPorts.directory(cluster, damaged, large, reads);
+        var ports = new TieringPorts(view,
                 new TieringPorts.Store(((ClusterObjectStore) cluster.store()).storedBytes(), cluster.localChunks(),
                         new LocalPool(() -> room, Duration.ofHours(1)), () -> clients),
                 new All(List.of(target, other, Target.pair(target, other, pair), third,
                         Target.pair(other, third, otherPair)), emptied, alone),
                 new OnePolicy(), SiteCopies.NONE,
-                new TieringPorts.Node(CLUSTER, Leadership.always(new Epoch(directory.drawTerm(), NODE)),
-                        folder.resolve("scratch")));
+                new TieringPorts.Node(CLUSTER, TestPorts.always(new Epoch(directory.drawTerm(), NODE)),
+                        folder.resolve("scratch")),
+                view);
         var settings = new EngineSettings(2, 1 << 20, /* adaptive= */ false, Duration.ofMinutes(1),
                 new MoveSettings(RELEASE_GRACE, LONGEST_UPLOAD, 5, setup.packs()),
                 new CollectSettings(LONGEST_UPLOAD, Duration.ofHours(1), Duration.ofDays(1), GARBAGE_GRACE),
@@ -287,7 +289,7 @@ public final class TestNode implements AutoCloseable {
 
     /** Opens the node in the folder, and makes it there first if it is not. */
     public static TestNode open(Path folder, Setup setup) throws Exception {
-        var owner = new VolumeOwner(CLUSTER, NODE);
+        var owner = new VolumeOwner(CLUSTER, NODE, Set.of());
         Path volume = folder.resolve("volume");
         if (!Files.exists(volume)) {
             DirectoryChunkVolume.initialise(volume, new VolumeIdentity(CLUSTER, NODE, new VolumeId(UUID.randomUUID())));
@@ -305,8 +307,8 @@ public final class TestNode implements AutoCloseable {
         var storage = new ClusterConfiguration.Storage(StoragePolicies.single(), setup.metachunk(), 8 << 10,
                 GARBAGE_GRACE, Duration.ofDays(7), Duration.ofDays(2), 1 << 20, 1000,
                 Duration.ofDays(36_500));
-        var configuration = ClusterConfiguration.of(directory(folder), List.of(volume), owner)
-                .withStorage(storage).withProfile(ClusterConfiguration.Profile.SMALL);
+        var configuration = new ClusterConfiguration(directory(folder), List.of(volume), owner, storage,
+                ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.SMALL, Map.of(), Optional.empty());
         ClusterNode cluster = ClusterNode.open(configuration,
                 new ClusterNode.Surroundings((_, _, _, _) -> {}, new CloudRemoteChunks(name -> Optional.of(
                         switch (name) {
@@ -580,6 +582,7 @@ public final class TestNode implements AutoCloseable {
 
     public void rename(String from, String to) throws ObjectStoreException {
         cluster().store().rename(context(),
-                new FileOperations.RenameRequest(BUCKET, new ObjectKey(from), new ObjectKey(to)));
+                new FileOperations.RenameRequest(BUCKET, new ObjectKey(from), new ObjectKey(to), _ -> true, _ -> true,
+                        Optional.empty()));
     }
 }

@@ -16,8 +16,10 @@ import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.engine.TieringPorts;
+import io.spillway.tier.schedule.Leadership;
 
 /** The directory of a node as the engine sees it. */
 final class TestPorts {
@@ -81,5 +83,20 @@ final class TestPorts {
             }
             return invoke(whole, method, arguments);
         }));
+    }
+
+    /** A node that is alone. */
+    static Leadership always(Epoch epoch) {
+        return new Leadership() {
+            @Override
+            public boolean isOurs() {
+                return true;
+            }
+
+            @Override
+            public Epoch epoch() {
+                return epoch;
+            }
+        };
     }
 }

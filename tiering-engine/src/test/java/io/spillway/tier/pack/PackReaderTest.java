@@ -85,6 +85,6 @@ class PackReaderTest {
     }
 
     private static void verify(byte[] stored) throws IOException {
-        PackReader.open(PackSamples.stored(stored)).verify();
+        PackSamples.verify(PackReader.open(PackSamples.stored(stored)));
     }
 }

@@ -3,6 +3,7 @@ package io.spillway.tier.pack;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,5 +83,12 @@ public final class PackSamples {
                 return new ByteArrayInputStream(pack, Math.toIntExact(offset), Math.toIntExact(length));
             }
         };
+    }
+
+    /** Reads the whole pack and checks every block. */
+    static void verify(PackReader reader) throws IOException {
+        for (PackLayout.Entry entry : reader.entries()) {
+            reader.copy(entry, OutputStream.nullOutputStream());
+        }
     }
 }

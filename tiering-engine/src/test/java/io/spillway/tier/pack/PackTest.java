@@ -29,7 +29,7 @@ class PackTest {
         for (PackLayout.Entry entry : reader.entries()) {
             reader.copy(entry, rebuilt);
         }
-        reader.verify();
+        PackSamples.verify(reader);
 
         assertThat(rebuilt.toByteArray()).isEqualTo(content);
         assertThat(reader.cluster()).isEqualTo(PackSamples.CLUSTER);

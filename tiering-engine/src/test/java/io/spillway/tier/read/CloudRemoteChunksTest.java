@@ -50,7 +50,7 @@ class CloudRemoteChunksTest {
     void withoutVersionsTheEntityTagIsAskedFor() throws Exception {
         RemoteCopy copy = copy();
         read(new RemoteCopy(copy.target(), copy.fingerprint(), copy.bucket(), copy.key(), Optional.empty(),
-                Optional.of("tag"), copy.offset(), copy.length()), new ByteRange(0, 1));
+                Optional.of("tag"), copy.offset(), copy.length(), copy.length()), new ByteRange(0, 1));
         assertThat(reader.asked())
                 .containsExactly(new CloudRef(new CloudKey("c/1.pack"), new Generation.Tagged("tag")));
     }
@@ -108,7 +108,7 @@ class CloudRemoteChunksTest {
     void aTargetWithAnotherIdentityIsNotAsked() {
         RemoteCopy copy = copy();
         var foreign = new RemoteCopy(copy.target(), "0".repeat(32), copy.bucket(), copy.key(), copy.version(),
-                copy.etag(), copy.offset(), copy.length());
+                copy.etag(), copy.offset(), copy.length(), copy.length());
         assertThatThrownBy(() -> chunks.open(foreign, new ByteRange(0, 1)))
                 .isInstanceOf(ObjectStoreException.Unavailable.class).hasMessageContaining("a different location");
         assertThat(reader.asked()).isEmpty();
@@ -118,7 +118,7 @@ class CloudRemoteChunksTest {
     void aTargetThatThisNodeDoesNotHaveIsUnavailable() {
         RemoteCopy copy = copy();
         var elsewhere = new RemoteCopy("warm", copy.fingerprint(), copy.bucket(), copy.key(), copy.version(),
-                copy.etag(), copy.offset(), copy.length());
+                copy.etag(), copy.offset(), copy.length(), copy.length());
         assertThatThrownBy(() -> chunks.open(elsewhere, new ByteRange(0, 1)))
                 .isInstanceOf(ObjectStoreException.Unavailable.class).hasMessageContaining("warm");
     }
@@ -135,7 +135,7 @@ class CloudRemoteChunksTest {
 
     private static RemoteCopy copy() {
         return new RemoteCopy("cold", IDENTITY.fingerprint(), "folder-1", "tier/c/1.pack", Optional.of("v7"),
-                Optional.of("tag"), OFFSET, LENGTH);
+                Optional.of("tag"), OFFSET, LENGTH, LENGTH);
     }
 
     private static byte[] bytes() {

@@ -14,6 +14,7 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
+import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
@@ -84,5 +85,16 @@ final class LostNode {
     /** What the last restore could not bring the bytes of. */
     List<LostObject> lost() {
         return lost;
+    }
+
+    /** Whether everything that the backups speak of is there again. */
+    static boolean isComplete(RestoreReport report) {
+        return report.namespace().isPresent() && report.reach().unread().isEmpty() && report.reach().lost().isEmpty()
+                && report.reach().emptied().isEmpty()
+                && report.unusable().isEmpty()
+                && report.notBrought().isEmpty() && report.others().isEmpty()
+                && report.rebuilt().dropped().equals(Rebuilt.Dropped.NOTHING) && report.rebuilt().totals().lost() == 0
+                && report.rebuilt().totals().abortedUploads() == 0
+                && report.rebuilt().findings().stream().allMatch(Rebuilt.Finding.Removed.class::isInstance);
     }
 }

@@ -37,7 +37,7 @@ class RestoreFaultsTest extends RestoreScenario {
         RestoreReport report = LostNode.of(folder, clock).restore();
         assertThat(report.unusable()).hasSize(2);
         assertThat(report.notBrought()).isEmpty();
-        assertThat(report.complete()).isFalse();
+        assertThat(LostNode.isComplete(report)).isFalse();
         try (TestNode node = open()) {
             assertThat(node.read("k")).isEqualTo(bytes(1, 100_000));
             node.put("next", bytes(2, 100));

@@ -87,7 +87,7 @@ class RestoreFromOldBackupTest extends RestoreScenario {
             }
         }
 
-        assertThat(LostNode.of(folder, clock).restore().complete()).isFalse();
+        assertThat(LostNode.isComplete(LostNode.of(folder, clock).restore())).isFalse();
 
         try (TestNode node = open()) {
             node.engine().collect();

@@ -16,6 +16,7 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.MultipartUploads.UploadRef;
+import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -66,7 +67,7 @@ class RestoreTest extends RestoreScenario {
         LostNode lost = LostNode.of(folder, clock);
         RestoreReport report = lost.restore();
 
-        assertThat(report.complete()).isFalse();
+        assertThat(LostNode.isComplete(report)).isFalse();
         assertThat(report.namespace()).isPresent();
         assertThat(report.unusable()).isEmpty();
         assertThat(report.rebuilt().findings()).isEmpty();
@@ -118,7 +119,7 @@ class RestoreTest extends RestoreScenario {
     private static ObjectStat cold(ObjectStat stat) {
         return new ObjectStat(stat.ref(), stat.publicId(), stat.size(), stat.etag(), stat.modified(), stat.attributes(),
                 stat.tags(),
-                stat.checksums(), stat.storagePolicy(), "COLD", stat.partSizes());
+                stat.checksums(), stat.storagePolicy(), "COLD", stat.partSizes(), ObjectLock.NONE);
     }
 
     private void audit(TestNode node) throws Exception {
@@ -143,7 +144,8 @@ class RestoreTest extends RestoreScenario {
             node.createBucket();
             node.put("expired", bytes(1, 150_000));
             Candidate due = node.candidate("expired");
-            node.engine().expiry().expire(node.bucket().ref(), new Expiry.ByRule("archive", 1, "old", 10),
+            node.engine().expiry().expire(node.bucket().ref(),
+                    new Expiry.ByRule("archive", 1, "old", 10, Optional.empty()),
                     List.of(new Expiry.Due(due.generation().key(), due.generation().version(), 1, due.touched())));
             assertThat(node.list()).isEmpty();
             assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();

@@ -124,15 +124,10 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
 
     static List<WrappedKey> copies(CloudReader target, String prefix, Optional<byte[]> signing) throws CloudException {
         List<WrappedKey> copies = new ArrayList<>();
-        Optional<ListCursor> at = Optional.of(ListCursor.START);
-        while (at.isPresent()) {
-            Listing page = target.list(prefix, at.get(), PAGE);
-            for (Listing.Item item : page.items()) {
-                if (item instanceof Listing.Stored stored && stored.length() <= WrappedKey.MOST_BYTES) {
-                    WrappedKey.decode(stored.key(), read(target, stored), signing).ifPresent(copies::add);
-                }
+        for (Listing.Item item : target.listAll(prefix, PAGE)) {
+            if (item instanceof Listing.Stored stored && stored.length() <= WrappedKey.MOST_BYTES) {
+                WrappedKey.decode(stored.key(), read(target, stored), signing).ifPresent(copies::add);
             }
-            at = page.next();
         }
         return copies;
     }

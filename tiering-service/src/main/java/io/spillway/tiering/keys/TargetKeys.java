@@ -24,7 +24,6 @@ import io.spillway.cloud.api.CloudSource.BytesSource;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cluster.api.encryption.EncryptionKey;
@@ -340,15 +339,10 @@ public final class TargetKeys implements EncryptionKeys {
     /** All versions, the newest of each name first. */
     private List<ExactRef> copies(String prefix) throws CloudException {
         List<ExactRef> copies = new ArrayList<>();
-        Optional<ListCursor> at = Optional.of(ListCursor.START);
-        while (at.isPresent()) {
-            Listing page = store.list(prefix, at.get(), PAGE);
-            for (Listing.Item item : page.items()) {
-                if (item instanceof Listing.Stored stored) {
-                    copies.add(stored.ref());
-                }
+        for (Listing.Item item : store.listAll(prefix, PAGE)) {
+            if (item instanceof Listing.Stored stored) {
+                copies.add(stored.ref());
             }
-            at = page.next();
         }
         return copies;
     }

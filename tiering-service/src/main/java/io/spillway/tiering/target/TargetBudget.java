@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.tiering.TierException;
 import org.slf4j.Logger;
@@ -253,11 +254,7 @@ public final class TargetBudget implements AutoCloseable {
             text = text();
         }
         if (!text.isEmpty()) {
-            try {
-                boolean _ = Thread.ofVirtual().start(() -> keep(text)).join(CLOSING);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
+            Waits.join(Thread.ofVirtual().start(() -> keep(text)), CLOSING);
         }
     }
 }

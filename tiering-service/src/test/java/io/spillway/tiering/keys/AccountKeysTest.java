@@ -27,6 +27,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
+import io.spillway.keys.MasterKeySource;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.target.OwnershipProof;
 import io.spillway.tiering.keys.RecoveredKeys.Missing;
@@ -59,7 +60,8 @@ class AccountKeysTest {
     }
 
     private AccountKeys openKeys() throws IOException {
-        MasterKey master = MasterKey.load(folder.resolve("master.key"), true, new SecureRandom());
+        MasterKey master = MasterKey.load(folder.resolve("master.key"), true, MasterKeySource.LOCAL,
+                new SecureRandom());
         return AccountKeys.open(folder, master, new SecureRandom(), Clock.systemUTC());
     }
 
@@ -252,7 +254,7 @@ class AccountKeysTest {
         var _ = store.put(forged.name(CLUSTER), new BytesSource(forged.encode(new byte[32])), PutCondition.ALWAYS,
                 new InMemoryUploadJournal());
 
-        MasterKey master = MasterKey.load(again.resolve("master.key"), true, new SecureRandom());
+        MasterKey master = MasterKey.load(again.resolve("master.key"), true, MasterKeySource.LOCAL, new SecureRandom());
         recover(recovery).keepIn(AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()));
         AccountKeys restored = AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC());
         new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON).bringAll();

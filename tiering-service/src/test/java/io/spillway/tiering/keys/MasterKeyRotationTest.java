@@ -29,6 +29,7 @@ import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeyRotation;
+import io.spillway.keys.MasterKeySource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Everything that the master key seals, as a node has it on its disk. */
 class MasterKeyRotationTest {
+    /** A node that is alone. */
+    private static final MasterKeyRotation.Others ALONE = new MasterKeyRotation.Others() {
+        @Override
+        public boolean areThere() {
+            return false;
+        }
+
+        @Override
+        public long term() {
+            return 0;
+        }
+
+        @Override
+        public void unite() {
+            // It has its own files.
+        }
+
+        @Override
+        public void awaitWrites() {
+            // All are its own.
+        }
+    };
+
     private static final AccountName ALICE = new AccountName("alice");
     private static final AccessKey FIRST = new AccessKey("AK1", new Secret("one"), ALICE);
     private static final AccessKey SECOND = new AccessKey("AK2", new Secret("two"), ALICE);
@@ -75,7 +99,7 @@ class MasterKeyRotationTest {
     }
 
     private final Dice dice = new Dice();
-    private MasterKeyRotation.Others others = MasterKeyRotation.Others.NONE;
+    private MasterKeyRotation.Others others = ALONE;
 
     /** Another node with the same directory. It can be lost before any step, and then has the files of the step before. */
     private final class OtherNode implements MasterKeyRotation.Others {
@@ -123,7 +147,8 @@ class MasterKeyRotationTest {
         }
 
         private void opensEverything() throws IOException {
-            MasterKey theirs = MasterKey.load(files.resolve("master.key"), false, new SecureRandom());
+            MasterKey theirs = MasterKey.load(files.resolve("master.key"), false, MasterKeySource.LOCAL,
+                    new SecureRandom());
             SealedAccessKeys.requireOpen(directory.accessKeys(), theirs);
             SealedTargets.requireOpen(directory.targets(), theirs);
             assertThat(AccountKeys.open(files, theirs, new SecureRandom(), Clock.systemUTC()).damaged()).isEmpty();
@@ -145,7 +170,7 @@ class MasterKeyRotationTest {
     private void open() throws IOException {
         directory = DirectoryEngine.open(DirectorySettings.in(folder.resolve("directory")), Clock.systemUTC(),
                 new Random(3));
-        master = MasterKey.load(file, !directory.holdsSecrets(), dice);
+        master = MasterKey.load(file, !directory.holdsSecrets(), MasterKeySource.LOCAL, dice);
         accessKeys = SealedAccessKeys.open(directory, directory::accessKeys, master, Clock.systemUTC(), "none");
         targets = SealedTargets.open(directory, directory::targets, master);
         webhooks = SealedWebhooks.open(directory, master);
@@ -177,7 +202,7 @@ class MasterKeyRotationTest {
     }
 
     private void requireThatNothingOpensWith(Path former) throws IOException {
-        MasterKey old = MasterKey.load(former, false, dice);
+        MasterKey old = MasterKey.load(former, false, MasterKeySource.LOCAL, dice);
         assertThat(directory.accessKeys()).hasSize(2).allSatisfy(key -> assertThatThrownBy(
                 () -> SealedAccessKeys.requireOpen(List.of(key), old)).hasMessageContaining("another master key"));
         assertThatThrownBy(() -> SealedTargets.requireOpen(directory.targets(), old))
@@ -295,7 +320,7 @@ class MasterKeyRotationTest {
         }
         assertThat(other.steps).isEqualTo(5);
         assertThat(Files.size(file)).isEqualTo(32);
-        MasterKey old = MasterKey.load(former, false, dice);
+        MasterKey old = MasterKey.load(former, false, MasterKeySource.LOCAL, dice);
         assertThat(directory.accessKeys()).allSatisfy(key -> assertThatThrownBy(
                 () -> SealedAccessKeys.requireOpen(List.of(key), old)).hasMessageContaining("another master key"));
     }

@@ -88,21 +88,12 @@ public abstract sealed class CloudException extends Exception {
 
     /** The target will not do this, now or later, until something is changed; nothing was changed. */
     public static sealed class Refused extends CloudException {
-        private final String reason;
-
         public Refused(String message, String reason) {
             super(message + ": " + reason);
-            this.reason = reason;
         }
 
         public Refused(String message, String reason, Throwable cause) {
             super(message + ": " + reason, cause);
-            this.reason = reason;
-        }
-
-        /** Why, for the list of refusals that an operator sees. */
-        public String reason() {
-            return reason;
         }
     }
 

@@ -2,6 +2,7 @@ package io.spillway.cloud.api;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,6 +47,18 @@ public interface CloudReader {
      * @param limit of items in the answer, 1 to 1000; an answer may have fewer, and still have a next page
      */
     Listing list(String prefix, ListCursor after, int limit) throws CloudException;
+
+    /** All pages of {@link #list} at once, for a prefix with few objects. */
+    default List<Listing.Item> listAll(String prefix, int pageSize) throws CloudException {
+        List<Listing.Item> items = new ArrayList<>();
+        Optional<ListCursor> at = Optional.of(ListCursor.START);
+        while (at.isPresent()) {
+            Listing page = list(prefix, at.get(), pageSize);
+            items.addAll(page.items());
+            at = page.next();
+        }
+        return items;
+    }
 
     /** Lists unfinished uploads under the prefix, in the order of their keys, like {@link #list}. */
     UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException;

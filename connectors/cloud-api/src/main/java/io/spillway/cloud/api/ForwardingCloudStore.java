@@ -5,28 +5,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cloud.api.CloudReader.CloudContent;
-import io.spillway.cloud.api.CloudReader.ReadRange;
-import io.spillway.cloud.api.CloudReader.UploadListing;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudRemover.Removal;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.CloudStore.TargetFinding;
-import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.UploadJournal.UploadId;
-import io.spillway.line.Line;
 
 /** Passes every call on unchanged; decorators extend it and change what they are named for. */
-public abstract class ForwardingCloudStore implements CloudStore {
+public abstract class ForwardingCloudStore extends ForwardingCloudReader implements CloudStore {
     private final CloudStore store;
 
     protected ForwardingCloudStore(CloudStore store) {
+        super(store);
         this.store = store;
-    }
-
-    @Override
-    public Optional<Line> line() {
-        return store.line();
     }
 
     @Override
@@ -47,31 +38,6 @@ public abstract class ForwardingCloudStore implements CloudStore {
     @Override
     public List<TargetFinding> inspect() throws CloudException {
         return store.inspect();
-    }
-
-    @Override
-    public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
-        return store.open(ref, range);
-    }
-
-    @Override
-    public StoredObject stat(CloudRef ref) throws CloudException {
-        return store.stat(ref);
-    }
-
-    @Override
-    public StoredObject recorded(CloudRef ref) throws CloudException {
-        return store.recorded(ref);
-    }
-
-    @Override
-    public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
-        return store.list(prefix, after, limit);
-    }
-
-    @Override
-    public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
-        return store.uploads(prefix, after, limit);
     }
 
     @Override

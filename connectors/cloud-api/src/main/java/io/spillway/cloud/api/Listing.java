@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.UploadJournal.UploadId;
 
 /**
  * One page of a listing.
@@ -12,8 +13,17 @@ import io.spillway.cloud.api.CloudRef.ExactRef;
  * @param next where the next page begins; empty on the last
  */
 public record Listing(List<Item> items, Optional<ListCursor> next) {
+    private static final int MOST = 1000;
+
     public Listing {
         items = List.copyOf(items);
+    }
+
+    /** Refuses a page size that {@link CloudReader#list} does not allow. */
+    public static void requireLimit(int limit) {
+        if (limit < 1 || limit > MOST) {
+            throw new IllegalArgumentException("a page of " + limit + " items; 1 to " + MOST + " are allowed");
+        }
     }
 
     /** Something under a key. */
@@ -58,5 +68,17 @@ public record Listing(List<Item> items, Optional<ListCursor> next) {
 
         /** Behind this version (or, in a listing of uploads, this upload) of the key. */
         record AfterItem(CloudKey key, String id) implements ListCursor {}
+    }
+
+    /** Whether a listing of uploads that goes on from the cursor has this one. */
+    public static boolean isAfter(UploadId upload, ListCursor after) {
+        return switch (after) {
+            case ListCursor.Start _ -> true;
+            case ListCursor.AfterKey key -> upload.key().compareTo(key.key()) > 0;
+            case ListCursor.AfterItem item -> {
+                int order = upload.key().compareTo(item.key());
+                yield order > 0 || (order == 0 && upload.id().compareTo(item.id()) > 0);
+            }
+        };
     }
 }

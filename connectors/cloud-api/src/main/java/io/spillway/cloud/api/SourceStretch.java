@@ -1,11 +1,11 @@
 package io.spillway.cloud.api;
 
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.spillway.cloud.api.CloudSource.CorruptSourceException;
+import io.spillway.line.BulkInput;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,17 +80,12 @@ public final class SourceStretch {
         }
     }
 
-    private final class Stretch extends FilterInputStream {
+    private final class Stretch extends BulkInput {
+        private final InputStream in;
         private long left = length;
 
         private Stretch(InputStream in) {
-            super(in);
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+            this.in = in;
         }
 
         @Override
@@ -119,19 +114,8 @@ public final class SourceStretch {
         }
 
         @Override
-        public long skip(long count) throws IOException {
-            byte[] skipped = new byte[(int) Math.min(8192, Math.max(1, count))];
-            return count <= 0 ? 0 : Math.max(0, read(skipped, 0, skipped.length));
-        }
-
-        @Override
-        public int available() {
-            return 0;
-        }
-
-        @Override
-        public boolean markSupported() {
-            return false;
+        public void close() throws IOException {
+            in.close();
         }
     }
 }

@@ -1,8 +1,6 @@
 package io.spillway.cloud.api;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -63,11 +61,9 @@ public record TargetIdentity(String kind, String endpoint, String container, Str
         // Each field behind its length, so that no two identities run together to the same text.
         String text = Stream.of("spillway-target-1", kind, endpoint, container, prefix)
                 .map(field -> field.length() + ":" + field).collect(Collectors.joining(","));
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, FINGERPRINT_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        RunningChecksum sum = RunningChecksum.of(Checksum.Algorithm.SHA256);
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        sum.update(bytes, 0, bytes.length);
+        return HexFormat.of().formatHex(sum.digest(), 0, FINGERPRINT_BYTES);
     }
 }

@@ -27,7 +27,6 @@ import io.spillway.cloud.api.UploadJournal.UploadId;
  * depend on a version that has been removed since.
  */
 final class B2Listings {
-    private static final int MOST = 1000;
     /** More is billed as another call. */
     private static final int MOST_VERSIONS_A_CALL = 1000;
     private static final int MOST_UPLOADS_A_CALL = 100;
@@ -47,14 +46,8 @@ final class B2Listings {
         return !file.isHide() && !file.isStart() && !file.isFolder();
     }
 
-    private static void requireLimit(int limit) {
-        if (limit < 1 || limit > MOST) {
-            throw new IllegalArgumentException("a page of " + limit + " items; 1 to " + MOST + " are allowed");
-        }
-    }
-
     Listing list(String prefix, ListCursor after, int limit) throws CloudException {
-        requireLimit(limit);
+        Listing.requireLimit(limit);
         return switch (after) {
             case ListCursor.Start _ -> page(prefix, limit, _ -> {}, after);
             case ListCursor.AfterKey key ->
@@ -142,7 +135,7 @@ final class B2Listings {
 
     /** Goes through all of them, and keeps as many as the page has. */
     UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
-        requireLimit(limit);
+        Listing.requireLimit(limit);
         String bucketId = place.id();
         TreeSet<UploadListing.Open> first = place.call("listing the uploads of bucket " + place.bucket(),
                 B2Exceptions.Effect.NONE, () -> {
@@ -150,7 +143,7 @@ final class B2Listings {
                     for (B2FileVersion file : place.client().unfinishedLargeFiles(
                             B2ListUnfinishedLargeFilesRequest.builder(bucketId).setMaxFileCount(MOST_UPLOADS_A_CALL)
                                     .setNamePrefix(place.target().prefix() + prefix).build())) {
-                        open(file).filter(open -> isAfter(open.upload(), after)).ifPresent(kept::add);
+                        open(file).filter(open -> Listing.isAfter(open.upload(), after)).ifPresent(kept::add);
                         if (kept.size() > limit + 1) {
                             kept.pollLast();
                         }
@@ -168,16 +161,5 @@ final class B2Listings {
     private Optional<UploadListing.Open> open(B2FileVersion file) {
         return place.key(file.getFileName()).map(key -> new UploadListing.Open(new UploadId(key, file.getFileId()),
                 Instant.ofEpochMilli(file.getUploadTimestamp())));
-    }
-
-    private static boolean isAfter(UploadId upload, ListCursor after) {
-        return switch (after) {
-            case ListCursor.Start _ -> true;
-            case ListCursor.AfterKey key -> upload.key().compareTo(key.key()) > 0;
-            case ListCursor.AfterItem item -> {
-                int order = upload.key().compareTo(item.key());
-                yield order > 0 || (order == 0 && upload.id().compareTo(item.id()) > 0);
-            }
-        };
     }
 }

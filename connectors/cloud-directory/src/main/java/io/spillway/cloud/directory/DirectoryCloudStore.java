@@ -134,7 +134,7 @@ public final class DirectoryCloudStore implements CloudStore {
 
     @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
-        PageLimit.check(limit);
+        Listing.requireLimit(limit);
         folder.prove();
         try {
             String behind = FolderListing.behind(target.prefix(), after);
@@ -174,7 +174,7 @@ public final class DirectoryCloudStore implements CloudStore {
 
     @Override
     public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
-        PageLimit.check(limit);
+        Listing.requireLimit(limit);
         folder.prove();
         try {
             return PageLimit.page(uploads.open(), prefix, after, limit);

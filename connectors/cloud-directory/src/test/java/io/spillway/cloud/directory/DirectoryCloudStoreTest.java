@@ -161,7 +161,8 @@ final class DirectoryCloudStoreTest {
     void aProbeOfAnEmptyMountPointSaysSo(@TempDir Path mountPoint) {
         CloudStore unmounted = new DirectoryCloudStore(
                 new DirectoryTarget(mountPoint, store.identity().container(), ""));
-        assertThat(new TargetProbe(unmounted).run().step(ProbeStep.Action.INSPECT).outcome())
+        assertThat(new TargetProbe(unmounted).run(TargetProbe.Depth.BASIC, _ -> {}).step(ProbeStep.Action.INSPECT)
+                .outcome())
                 .isInstanceOfSatisfying(ProbeStep.Failed.class, failed -> {
                     assertThat(failed.problem()).contains("not mounted", mountPoint.toString());
                     assertThat(failed.remedy()).contains("mount");

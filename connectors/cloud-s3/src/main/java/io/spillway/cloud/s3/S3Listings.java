@@ -30,7 +30,6 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
  * has been removed since.
  */
 final class S3Listings {
-    private static final int MOST = 1000;
 
     private final S3Bucket bucket;
 
@@ -39,12 +38,6 @@ final class S3Listings {
     }
 
     private record Seen(CloudKey key, boolean latest, Listing.Item item, Instant modified) {}
-
-    private static void requireLimit(int limit) {
-        if (limit < 1 || limit > MOST) {
-            throw new IllegalArgumentException("a page of " + limit + " items; 1 to " + MOST + " are allowed");
-        }
-    }
 
     /**
      * Asks for a page. Others may write keys to the bucket that XML cannot hold, and one of them makes a whole page unreadable: it is
@@ -70,7 +63,7 @@ final class S3Listings {
     }
 
     Listing list(String prefix, ListCursor after, int limit, Versions versions) throws CloudException {
-        requireLimit(limit);
+        Listing.requireLimit(limit);
         return switch (versions) {
             case KEPT -> listVersions(prefix, after, limit);
             case NONE -> listObjects(prefix, after, limit);
@@ -163,7 +156,7 @@ final class S3Listings {
     }
 
     UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
-        requireLimit(limit);
+        Listing.requireLimit(limit);
         if (bucket.dialect().has(S3Dialect.Deviation.NO_UPLOAD_PAGING)) {
             return uploadsAmongAll(prefix, after, limit);
         }

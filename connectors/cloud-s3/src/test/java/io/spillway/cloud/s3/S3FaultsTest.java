@@ -257,7 +257,7 @@ final class S3FaultsTest {
     void aProbeTellsAMissingBucketFromWrongCredentials(int status, String problem, String remedy) throws Exception {
         try (ScriptedServer server = new ScriptedServer(Answer.of(status, Map.of(), ""));
                 CloudStore store = store(server.endpoint(), 1)) {
-            ProbeReport report = new TargetProbe(store).run();
+            ProbeReport report = new TargetProbe(store).run(TargetProbe.Depth.BASIC, _ -> {});
             assertThat(report.step(ProbeStep.Action.INSPECT).outcome()).isInstanceOfSatisfying(ProbeStep.Failed.class,
                     failed -> {
                         assertThat(failed.problem()).contains("bucket", problem);

@@ -44,21 +44,14 @@ public final class S3Gateway implements AutoCloseable {
     }
 
     /**
-     * Starts to listen.
+     * Starts to listen, also for the other site, IAM and STS.
      *
      * @param classes where writes and lifecycle rules send objects of a storage class
-     * @param observer is told of every request; {@link RequestObserver#NONE} for nobody
+     * @param observer is told of every request
      * @param clock by which the age of signatures is judged
      * @throws IOException if the address cannot be listened at; the message says why and what can be done
      * @throws CertificateException if the files of the certificate cannot be used; the message names the file
      */
-    public static S3Gateway start(S3GatewayConfiguration configuration, ObjectStore store, AccessKeys keys,
-            StorageClasses classes, RequestObserver observer, Clock clock)
-            throws IOException, CertificateException {
-        return start(configuration, store, keys, classes, SiteDoor.CLOSED, IamApi.NONE, observer, clock);
-    }
-
-    /** Starts a gateway that also serves the other site, IAM and STS. */
     public static S3Gateway start(S3GatewayConfiguration configuration, ObjectStore store, AccessKeys keys,
             StorageClasses classes, SiteDoor site, IamApi iam, RequestObserver observer,
             Clock clock)

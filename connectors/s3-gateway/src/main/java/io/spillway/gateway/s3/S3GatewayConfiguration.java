@@ -24,10 +24,6 @@ public record S3GatewayConfiguration(String host, int port, Optional<String> dom
     /** PEM files; see {@code CertificateFiles}. */
     public record Tls(Path certificate, Path key) {}
 
-    public static final S3GatewayConfiguration DEFAULT = new S3GatewayConfiguration("127.0.0.1", 9320,
-            Optional.empty(), "us-east-1", Optional.empty(), true, GatewayLimits.DEFAULT,
-            BucketAccess.Ownership.BucketOwnerEnforced, false);
-
     String scheme() {
         return tls.isPresent() ? "https" : "http";
     }
@@ -47,30 +43,5 @@ public record S3GatewayConfiguration(String host, int port, Optional<String> dom
             throw new IllegalArgumentException(
                     "s3.domain \"" + domain.get() + "\" is not a host name, such as s3.example.com");
         }
-    }
-
-    public S3GatewayConfiguration withPort(int other) {
-        return new S3GatewayConfiguration(host, other, domain, region, tls, presignedV2, limits, ownership,
-                customerKeysOverHttp);
-    }
-
-    public S3GatewayConfiguration withDomain(String name) {
-        return new S3GatewayConfiguration(host, port, Optional.of(name), region, tls, presignedV2, limits, ownership,
-                customerKeysOverHttp);
-    }
-
-    public S3GatewayConfiguration withLimits(GatewayLimits other) {
-        return new S3GatewayConfiguration(host, port, domain, region, tls, presignedV2, other, ownership,
-                customerKeysOverHttp);
-    }
-
-    public S3GatewayConfiguration withTls(Path certificate, Path key) {
-        return new S3GatewayConfiguration(host, port, domain, region, Optional.of(new Tls(certificate, key)),
-                presignedV2, limits, ownership, customerKeysOverHttp);
-    }
-
-    public S3GatewayConfiguration withoutPresignedV2() {
-        return new S3GatewayConfiguration(host, port, domain, region, tls, false, limits, ownership,
-                customerKeysOverHttp);
     }
 }

@@ -34,7 +34,7 @@ class ConnectionsTest {
 
     @BeforeEach
     void start() throws IOException {
-        gateway = GatewayFixture.start(store, c -> c.withLimits(LIMITS), Clock.systemUTC());
+        gateway = GatewayFixture.start(store, c -> Configurations.withLimits(c, LIMITS), Clock.systemUTC());
         RawConnection.exchange(gateway, new RawRequest("PUT", "/bucket"));
     }
 
@@ -46,7 +46,7 @@ class ConnectionsTest {
     private void restart(Duration headAndIdle, Duration stall) throws IOException {
         gateway.close();
         var limits = new GatewayLimits(20, 4, 1 << 10, new Patience(headAndIdle, headAndIdle, stall, LONG, SHORT));
-        gateway = GatewayFixture.start(store, c -> c.withLimits(limits), Clock.systemUTC());
+        gateway = GatewayFixture.start(store, c -> Configurations.withLimits(c, limits), Clock.systemUTC());
     }
 
     private String listing() throws IOException {
@@ -193,7 +193,8 @@ class ConnectionsTest {
     @Test
     void aTransferThatOutlastsItsTimeEnds() throws IOException {
         Patience hasty = new Patience(LONG, LONG, Duration.ofSeconds(30), SHORT, SHORT);
-        try (GatewayFixture strict = GatewayFixture.start(store, c -> c.withLimits(new GatewayLimits(20, 4, 1, hasty)),
+        try (GatewayFixture strict = GatewayFixture.start(store,
+                c -> Configurations.withLimits(c, new GatewayLimits(20, 4, 1, hasty)),
                 Clock.systemUTC());
                 RawConnection connection = new RawConnection(strict)) {
             connection.send(new RawRequest("PUT", "/bucket/k").body(new byte[100]).head());
@@ -208,7 +209,7 @@ class ConnectionsTest {
         long size = 192L << 20;
         Patience patience = new Patience(LONG, LONG, Duration.ofSeconds(3), Duration.ofMinutes(1), SHORT);
         try (GatewayFixture endless = GatewayFixture.start(new EndlessObjectStore(size).asObjectStore(),
-                c -> c.withLimits(new GatewayLimits(20, 1, 1L << 30, patience)), Clock.systemUTC());
+                c -> Configurations.withLimits(c, new GatewayLimits(20, 1, 1L << 30, patience)), Clock.systemUTC());
                 Socket slow = new Socket()) {
             slow.setReceiveBufferSize(256 << 10);
             slow.connect(endless.address());
@@ -322,7 +323,7 @@ class ConnectionsTest {
     void idleConnectionsMakeRoomForNewOnes() throws IOException {
         List<RawConnection> open = new ArrayList<>();
         try (GatewayFixture patient = GatewayFixture.start(GatewayFixture.store(),
-                c -> c.withLimits(GatewayLimits.DEFAULT.withConcurrency(8, 8)), Clock.systemUTC())) {
+                c -> Configurations.withLimits(c, GatewayLimits.DEFAULT.withConcurrency(8, 8)), Clock.systemUTC())) {
             RawConnection known = from(1, patient);
             open.add(known);
             known.send(new RawRequest("PUT", "/bucket").bytes());
@@ -365,7 +366,7 @@ class ConnectionsTest {
     @Test
     void theStrangersOfOneAddressHaveAQuarterOfThePlaces() throws IOException {
         try (GatewayFixture patient = GatewayFixture.start(GatewayFixture.store(),
-                c -> c.withLimits(GatewayLimits.DEFAULT.withConcurrency(8, 8)), Clock.systemUTC());
+                c -> Configurations.withLimits(c, GatewayLimits.DEFAULT.withConcurrency(8, 8)), Clock.systemUTC());
                 RawConnection elsewhere = from(2, patient);
                 RawConnection first = refused(from(1, patient));
                 RawConnection second = from(1, patient);
@@ -383,7 +384,7 @@ class ConnectionsTest {
     void oneAccountsStalledPutsLeavePlacesForOthers() throws IOException {
         List<RawConnection> stalled = new ArrayList<>();
         try (GatewayFixture patient = GatewayFixture.start(GatewayFixture.store(),
-                c -> c.withLimits(GatewayLimits.DEFAULT.withConcurrency(100, 8)), Clock.systemUTC())) {
+                c -> Configurations.withLimits(c, GatewayLimits.DEFAULT.withConcurrency(100, 8)), Clock.systemUTC())) {
             RawConnection.exchange(patient, new RawRequest("PUT", "/bucket"));
             for (int i = 0; i < 20; i++) {
                 stalled.add(new RawConnection(patient));

@@ -14,6 +14,7 @@ import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -61,7 +62,7 @@ final class EndlessObjectStore {
                 .at(new VersionId("0".repeat(32)));
         return new ObjectStat(ref, Optional.empty(), size, "0".repeat(32), Instant.EPOCH, ObjectAttributes.NONE,
                 Tags.NONE, List.of(),
-                new StoragePolicyName("single"), ObjectStat.STANDARD, List.of());
+                new StoragePolicyName("single"), ObjectStat.STANDARD, List.of(), ObjectLock.NONE);
     }
 
     private static final class Zeros implements ObjectContent {

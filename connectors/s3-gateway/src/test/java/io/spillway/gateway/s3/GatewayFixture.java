@@ -5,12 +5,15 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.IamApi;
+import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
@@ -34,6 +37,23 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** A gateway over a store in memory, with a key of each of two accounts. */
 public final class GatewayFixture implements AutoCloseable {
+    static final SiteDoor CLOSED = new SiteDoor() {
+        @Override
+        public Optional<Visit> admit(String path, String authorization) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<Instant> asOf(NamespaceName namespace) {
+            return Optional.empty();
+        }
+    };
+
+    /** For a gateway that serves S3 alone. */
+    static final IamApi NO_IAM = _ -> {
+        throw new IamException(IamException.Code.INVALID_ACTION, "This endpoint serves only S3.");
+    };
+
     public static final AccessKey KEY = new AccessKey("AKIAIOSFODNN7EXAMPLE",
             new Secret("wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"), new AccountName("default"));
     public static final AccessKey OTHER_KEY = new AccessKey("AKIAOTHER", new Secret("other-secret"),
@@ -68,7 +88,7 @@ public final class GatewayFixture implements AutoCloseable {
 
     public static GatewayFixture start(ObjectStore store, UnaryOperator<S3GatewayConfiguration> change,
             RequestObserver observer, Clock clock) {
-        return start(store, change, SiteDoor.CLOSED, observer, clock);
+        return start(store, change, CLOSED, observer, clock);
     }
 
     static GatewayFixture start(ObjectStore store, UnaryOperator<S3GatewayConfiguration> change, SiteDoor site,
@@ -78,9 +98,9 @@ public final class GatewayFixture implements AutoCloseable {
         keys.add(OTHER_KEY);
         try {
             return new GatewayFixture(S3Gateway.start(
-                    change.apply(S3GatewayConfiguration.DEFAULT.withPort(0)), store, keys,
+                    change.apply(Configurations.withPort(Configurations.DEFAULT, 0)), store, keys,
                     CLASSES, site,
-                    IamApi.NONE, observer,
+                    NO_IAM, observer,
                     clock));
         } catch (IOException | CertificateException e) {
             throw new AssertionError(e);

@@ -22,7 +22,8 @@ class PresignedV2Test {
 
     @BeforeAll
     static void start() throws IOException {
-        gateway = GatewayFixture.start(GatewayFixture.store(), c -> c.withDomain("s3.example.com"), Clock.systemUTC());
+        gateway = GatewayFixture.start(GatewayFixture.store(), c -> Configurations.withDomain(c, "s3.example.com"),
+                Clock.systemUTC());
         RawConnection.exchange(gateway, new RawRequest("PUT", "/bucket"));
         RawConnection.exchange(gateway, new RawRequest("PUT", "/bucket/key").body("body"));
     }
@@ -122,7 +123,7 @@ class PresignedV2Test {
     @Test
     void theyCanBeSwitchedOff() throws IOException {
         try (GatewayFixture strict = GatewayFixture.start(GatewayFixture.store(),
-                S3GatewayConfiguration::withoutPresignedV2, Clock.systemUTC())) {
+                Configurations::withoutPresignedV2, Clock.systemUTC())) {
             assertThat(send(strict, "GET", "/bucket/key?" + signed("GET", "||", soon, "/bucket/key"),
                     "host: 127.0.0.1\r\n").body()).contains("s3.presigned-v2");
         }

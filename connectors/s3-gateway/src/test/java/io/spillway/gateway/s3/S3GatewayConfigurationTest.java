@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class S3GatewayConfigurationTest {
     @Test
     void defaults() {
-        assertThat(S3GatewayConfiguration.DEFAULT).isEqualTo(new S3GatewayConfiguration("127.0.0.1", 9320,
+        assertThat(Configurations.DEFAULT).isEqualTo(new S3GatewayConfiguration("127.0.0.1", 9320,
                 Optional.empty(), "us-east-1", Optional.empty(), true, new GatewayLimits(1024, 64, 16_384,
                         new GatewayLimits.Patience(Duration.ofSeconds(10), Duration.ofSeconds(75),
                                 Duration.ofSeconds(30), Duration.ofHours(12), Duration.ofSeconds(10))),
@@ -47,9 +47,10 @@ class S3GatewayConfigurationTest {
     @Test
     void aPortThatIsTakenIsNamedWithTheRemedy() {
         try (GatewayFixture first = GatewayFixture.start()) {
-            assertThatThrownBy(() -> S3Gateway.start(S3GatewayConfiguration.DEFAULT.withPort(
+            assertThatThrownBy(() -> S3Gateway.start(Configurations.withPort(Configurations.DEFAULT,
                     first.address().getPort()), GatewayFixture.store(), new InMemoryAccessKeys(),
-                    GatewayFixture.CLASSES, RequestObserver.NONE, Clock.systemUTC()))
+                    GatewayFixture.CLASSES, GatewayFixture.CLOSED, GatewayFixture.NO_IAM, RequestObserver.NONE,
+                    Clock.systemUTC()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(Integer.toString(first.address().getPort()))
                     .hasMessageContaining("s3.address");
@@ -59,7 +60,7 @@ class S3GatewayConfigurationTest {
     @Test
     void bucketsAreReadFromTheHostUnderTheDomain() throws IOException {
         try (GatewayFixture virtual = GatewayFixture.start(GatewayFixture.store(),
-                c -> c.withDomain("s3.example.com"), Clock.systemUTC())) {
+                c -> Configurations.withDomain(c, "s3.example.com"), Clock.systemUTC())) {
             RawConnection.exchange(virtual, new RawRequest("PUT", "/").header("host", "my.bucket.S3.example.com:80"));
             RawConnection.exchange(virtual,
                     new RawRequest("PUT", "/a/b").header("host", "my.bucket.s3.example.com").body("x"));

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -86,7 +88,7 @@ final class TieredNode implements AutoCloseable {
     private volatile Duration ahead = Duration.ZERO;
 
     private TieredNode(Path folder) throws Exception {
-        VolumeOwner owner = new VolumeOwner(new ClusterId(new UUID(0x5350, 1)), NODE);
+        VolumeOwner owner = new VolumeOwner(new ClusterId(new UUID(0x5350, 1)), NODE, Set.of());
         Path volume = folder.resolve("volume");
         DirectoryChunkVolume.initialise(volume,
                 new VolumeIdentity(owner.cluster(), NODE, new VolumeId(new UUID(0x564f, 1))));
@@ -101,8 +103,9 @@ final class TieredNode implements AutoCloseable {
                 () -> Instant.now().plus(ahead),
                 new KeptTexts.InMemoryTexts());
         node = ClusterNode.open(
-                ClusterConfiguration.of(folder.resolve("directory"), List.of(volume), owner).withStorage(storage)
-                        .withProfile(ClusterConfiguration.Profile.SMALL),
+                new ClusterConfiguration(folder.resolve("directory"), List.of(volume), owner, storage,
+                        ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.SMALL, Map.of(),
+                        Optional.empty()),
                 new ClusterNode.Surroundings(new AccountAuthoriser(),
                         new CloudRemoteChunks(
                                 _ -> Optional.of(new ReadableTarget(target.identity(), reads, EncryptionKeys.NONE,
@@ -151,15 +154,16 @@ final class TieredNode implements AutoCloseable {
                 pack.length, new BytesSource(pack).crc32c());
         Evidence evidence = new Evidence("crc32c", remote.crc32c(), Instant.now());
 
-        Intent intent = directory.transitions().plan(new IntentId(generation.version().value()), container, generation,
+        Intent intent = directory.transitions().plan(container,
                 new Cause.ByRequest("test", Instant.now()),
-                new Movement.Tier("cold", remote.fingerprint(), storageClass, Duration.ZERO)).orElseThrow();
+                new Movement.Tier("cold", remote.fingerprint(), storageClass, Duration.ZERO),
+                Map.of(new IntentId(generation.version().value()), generation)).stream().findFirst().orElseThrow();
         intent = advance(intent, ((Planned) intent.state()).upload(new TransitionState.Attempt(1,
                 new Epoch(directory.drawTerm(), NODE), remote.bucket(), remote.key())));
         intent = advance(intent, ((Uploading) intent.state()).uploaded(remote, entries(intent)));
         intent = advance(intent, ((Uploaded) intent.state()).verified(evidence));
         intent = advance(intent, ((Verified) intent.state()).commit(Instant.now()));
-        directory.backups().record(container, remote, Long.MAX_VALUE);
+        directory.backups().record(container, remote, Long.MAX_VALUE, Optional.empty());
         advance(intent, ((Committed) intent.state()).release(evidence));
         node.collector().run();
     }

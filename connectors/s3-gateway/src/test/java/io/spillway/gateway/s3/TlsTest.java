@@ -45,8 +45,9 @@ class TlsTest {
         }
         node = TieredNode.in(folder);
         gateway = GatewayFixture.start(node.store(),
-                c -> c.withTls(folder.resolve("rsa.crt"), folder.resolve("rsa.key"))
-                        .withLimits(new GatewayLimits(20, 4, 1 << 10, SHORT)),
+                c -> Configurations.withLimits(
+                        Configurations.withTls(c, folder.resolve("rsa.crt"), folder.resolve("rsa.key")),
+                        new GatewayLimits(20, 4, 1 << 10, SHORT)),
                 Clock.systemUTC());
     }
 

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.spillway.cluster.api.file.FileTrees;
+
 /** The operating system's files. */
 final class SystemDisk implements Disk {
     /** By path, one for each volume: looking one up reads the whole mount table, asking it is one system call. */
@@ -58,9 +60,7 @@ final class SystemDisk implements Disk {
 
     @Override
     public void syncFolder(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        FileTrees.sync(folder);
         // An XFS that has shut itself down still says of a folder that it is synced, but opens nothing any more.
         FileChannel.open(folder, StandardOpenOption.READ).close();
     }

@@ -9,9 +9,6 @@ import io.spillway.cluster.api.name.VolumeId;
 
 /** Whose volumes a node opens: its own and those that it has adopted from lost nodes, of its own cluster. */
 public record VolumeOwner(ClusterId cluster, NodeId node, Set<VolumeId> adopted) {
-    public VolumeOwner(ClusterId cluster, NodeId node) {
-        this(cluster, node, Set.of());
-    }
 
     void require(Path root, VolumeIdentity identity) throws ChunkException.VolumeRefused {
         if (!identity.cluster().equals(cluster)) {

@@ -65,10 +65,6 @@ public final class Conscience {
     private Map<VolumeId, VolumeScore> scoresById = Map.of();
     private List<NodeScore> nodeScores = List.of();
 
-    public Conscience(Collection<? extends ChunkVolume> volumes, InstantSource clock) {
-        this(volumes, NodeFacts.NOTHING, Scoring.USUAL, Set.of(), clock);
-    }
-
     /**
      * Knows this node's volumes.
      *

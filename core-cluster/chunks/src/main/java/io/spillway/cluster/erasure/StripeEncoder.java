@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
+import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location.Fragment;
 import io.spillway.cluster.chunk.BlockBuffers;
@@ -63,9 +63,7 @@ public final class StripeEncoder<E extends Exception> implements AutoCloseable {
         for (int fragment = 0; fragment < cells.length; fragment++) {
             ByteBuffer cell = cells[fragment].slice(0, code.cellLength(filled, 0, fragment));
             if (fragment >= code.data()) {
-                CRC32C crc = new CRC32C();
-                crc.update(cell.duplicate());
-                checksums.get(fragment).add((int) crc.getValue());
+                checksums.get(fragment).add(Digests.crc32c(cell.duplicate()));
             }
             if (cell.hasRemaining()) {
                 sink.write(fragment, cell);

@@ -43,7 +43,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 class DirectoryChunkVolumeTest implements FileVolumeContract {
     private static final VolumeIdentity IDENTITY = new VolumeIdentity(new ClusterId(UUID.randomUUID()),
             new NodeId(UUID.randomUUID()), new VolumeId(UUID.randomUUID()));
-    private static final VolumeOwner OWNER = new VolumeOwner(IDENTITY.cluster(), IDENTITY.node());
+    private static final VolumeOwner OWNER = new VolumeOwner(IDENTITY.cluster(), IDENTITY.node(), Set.of());
     private static final VolumeSettings SETTINGS = new VolumeSettings(1 << 20,
             new BlockBuffers(8, Duration.ofSeconds(5)));
     private static final byte[] BYTES = TestChunks.bytes(5000, 1);
@@ -227,10 +227,10 @@ class DirectoryChunkVolumeTest implements FileVolumeContract {
 
     @Test
     void aForeignVolumeIsRefused() {
-        VolumeOwner otherCluster = new VolumeOwner(new ClusterId(UUID.randomUUID()), OWNER.node());
+        VolumeOwner otherCluster = new VolumeOwner(new ClusterId(UUID.randomUUID()), OWNER.node(), Set.of());
         assertThatThrownBy(() -> DirectoryChunkVolume.open(root, otherCluster, SETTINGS))
                 .isInstanceOf(ChunkException.VolumeRefused.class).hasMessageContaining("belongs to cluster");
-        VolumeOwner otherNode = new VolumeOwner(OWNER.cluster(), new NodeId(UUID.randomUUID()));
+        VolumeOwner otherNode = new VolumeOwner(OWNER.cluster(), new NodeId(UUID.randomUUID()), Set.of());
         assertThatThrownBy(() -> DirectoryChunkVolume.open(root, otherNode, SETTINGS))
                 .isInstanceOf(ChunkException.VolumeRefused.class).hasMessageContaining("belongs to node");
     }

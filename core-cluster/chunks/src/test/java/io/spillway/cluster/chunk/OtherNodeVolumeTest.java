@@ -9,6 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 
 import io.spillway.cluster.api.FreePorts;
@@ -58,7 +59,7 @@ class OtherNodeVolumeTest implements ChunkVolumeContract {
         Path root = folder.resolve("volume");
         DirectoryChunkVolume.initialise(root, IDENTITY);
         BlockBuffers buffers = new BlockBuffers(8, PATIENCE);
-        there = DirectoryChunkVolume.open(root, new VolumeOwner(IDENTITY.cluster(), IDENTITY.node()),
+        there = DirectoryChunkVolume.open(root, new VolumeOwner(IDENTITY.cluster(), IDENTITY.node(), Set.of()),
                 new VolumeSettings(1 << 20, buffers));
         NodeAddress address = new NodeAddress("127.0.0.1", FreePorts.reserve());
         server = new NodeServer(address, trusted, new ChunkService(List.of(there)));

@@ -21,7 +21,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class ConscienceTest {
     private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
     private final StatusOnlyVolume volume = new StatusOnlyVolume(1000, 800);
-    private final Conscience conscience = new Conscience(List.of(volume), now::get);
+    private final Conscience conscience = new Conscience(List.of(volume), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+            now::get);
 
     @Test
     void freeSpaceIsTheScore() {
@@ -139,7 +140,8 @@ class ConscienceTest {
 
     @Test
     void aVolumeIsConfiguredOnce() {
-        assertThatThrownBy(() -> new Conscience(List.of(volume, volume), now::get))
+        assertThatThrownBy(
+                () -> new Conscience(List.of(volume, volume), NodeFacts.NOTHING, Scoring.USUAL, Set.of(), now::get))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("twice");
     }
 

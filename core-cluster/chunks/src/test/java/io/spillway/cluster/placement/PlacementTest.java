@@ -42,7 +42,8 @@ class PlacementTest {
     private final StatusOnlyVolume full = new StatusOnlyVolume(100, 0);
 
     private static Placement over(StatusOnlyVolume... volumes) {
-        return new Placement(new Conscience(List.of(volumes), InstantSource.fixed(Instant.EPOCH)), new Random(1));
+        return new Placement(new Conscience(List.of(volumes), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+                InstantSource.fixed(Instant.EPOCH)), new Random(1));
     }
 
     @Test
@@ -101,7 +102,8 @@ class PlacementTest {
             nodes.put(node, new OtherNode(Optional.of(new NodeFacts(0, "site.room.rack" + (i + 1) / 2, Map.of(),
                     Map.of(), Map.of(), Map.of(volume.id(), volume.status()))), 0, true, false));
         }
-        Conscience conscience = new Conscience(List.of(volumes.getFirst()), InstantSource.fixed(Instant.EPOCH));
+        Conscience conscience = new Conscience(List.of(volumes.getFirst()), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+                InstantSource.fixed(Instant.EPOCH));
         conscience.others(volumes.subList(1, 4), nodes);
         Placement placement = new Placement(conscience, new Random(1));
         StoragePolicy policy = StoragePolicy.parse("copies(2), at most 1 a rack");
@@ -118,7 +120,8 @@ class PlacementTest {
     void whileANodeDoesNotAnswerClientsTryAgain() {
         StatusOnlyVolume own = new StatusOnlyVolume(new NodeId(new UUID(0, 1)), 100, 90);
         StatusOnlyVolume other = new StatusOnlyVolume(new NodeId(new UUID(0, 2)), 100, 90);
-        Conscience conscience = new Conscience(List.of(own), InstantSource.fixed(Instant.EPOCH));
+        Conscience conscience = new Conscience(List.of(own), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+                InstantSource.fixed(Instant.EPOCH));
         Placement placement = new Placement(conscience, new Random(1));
         OtherNode here = new OtherNode(Optional.of(NodeFacts.NOTHING), 0, true, false);
         conscience.others(List.of(other), Map.of(own.node(), here, other.node(),
@@ -143,7 +146,8 @@ class PlacementTest {
         StatusOnlyVolume flashOfOne = new StatusOnlyVolume(one, 100, 90);
         StatusOnlyVolume diskOfOne = new StatusOnlyVolume(one, 100, 90);
         StatusOnlyVolume flashOfTwo = new StatusOnlyVolume(two, 100, 90);
-        Conscience conscience = new Conscience(List.of(flashOfOne, diskOfOne), InstantSource.fixed(Instant.EPOCH));
+        Conscience conscience = new Conscience(List.of(flashOfOne, diskOfOne), NodeFacts.NOTHING, Scoring.USUAL,
+                Set.of(), InstantSource.fixed(Instant.EPOCH));
         conscience.others(List.of(flashOfTwo), Map.of(one,
                 new OtherNode(Optional.of(new NodeFacts(0, "", Map.of(),
                         Map.of(flashOfOne.id(), Set.of("flash"), diskOfOne.id(), Set.of("disk")), Map.of(), Map.of())),
@@ -209,7 +213,8 @@ class PlacementTest {
                 .forEach((nodes, expected) -> {
                     List<StatusOnlyVolume> volumes = IntStream.range(0, 4 * nodes)
                             .mapToObj(i -> new StatusOnlyVolume(new NodeId(new UUID(1, i / 4)), 100, 90)).toList();
-                    Conscience conscience = new Conscience(volumes.subList(0, 4), InstantSource.fixed(Instant.EPOCH));
+                    Conscience conscience = new Conscience(volumes.subList(0, 4), NodeFacts.NOTHING, Scoring.USUAL,
+                            Set.of(), InstantSource.fixed(Instant.EPOCH));
                     conscience.others(volumes.subList(4, volumes.size()),
                             volumes.stream().map(ChunkVolume::node).distinct().collect(Collectors.toMap(node -> node,
                                     _ -> new OtherNode(Optional.of(NodeFacts.NOTHING), 0, true, false))));

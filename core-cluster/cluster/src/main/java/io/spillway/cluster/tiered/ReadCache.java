@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 import io.spillway.cluster.api.change.ChangeLog;
+import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.ContainerRows;
@@ -61,8 +61,6 @@ public final class ReadCache implements AutoCloseable {
      * @param savedBytes of egress: the hits as the target stores them
      */
     public record Use(long hits, long hitBytes, long misses, long missBytes, long savedBytes) {
-        public static final Use NONE = new Use(0, 0, 0, 0, 0);
-
         public Use plus(Use other) {
             return new Use(hits + other.hits, hitBytes + other.hitBytes, misses + other.misses,
                     missBytes + other.missBytes, savedBytes + other.savedBytes);
@@ -188,7 +186,7 @@ public final class ReadCache implements AutoCloseable {
                 while (rest.hasRemaining() && file.read(rest, start % CacheIndex.SEGMENT_BYTES + rest.position()) > 0) {
                     // Until the extent is there.
                 }
-                if (!rest.hasRemaining() && checksum(buffer) == checksum) {
+                if (!rest.hasRemaining() && Digests.crc32c(buffer.duplicate()) == checksum) {
                     return true;
                 }
             } catch (IOException _) {
@@ -213,7 +211,7 @@ public final class ReadCache implements AutoCloseable {
                 for (ByteBuffer rest = buffer.duplicate(); rest.hasRemaining();) {
                     file.write(rest, start % CacheIndex.SEGMENT_BYTES + rest.position());
                 }
-                int checksum = checksum(buffer);
+                int checksum = Digests.crc32c(buffer.duplicate());
                 synchronized (ReadCache.this) {
                     if (index.add(segment, new Extent(start, buffer.limit()), checksum)) {
                         unwanted = index.evict(capacity);
@@ -255,12 +253,6 @@ public final class ReadCache implements AutoCloseable {
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         }
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return (int) crc.getValue();
     }
 
     private void remove(List<Segment> segments) {

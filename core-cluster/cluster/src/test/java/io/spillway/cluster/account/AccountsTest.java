@@ -44,6 +44,7 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.cluster.directory.engine.Writes;
 import io.spillway.keys.MasterKey;
+import io.spillway.keys.MasterKeySource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,7 +78,8 @@ class AccountsTest {
 
     private SealedAccessKeys keys() throws IOException {
         return SealedAccessKeys.open(directory, directory::accessKeys,
-                MasterKey.load(folder.resolve("master.key"), !directory.holdsSecrets(), secure), () -> now,
+                MasterKey.load(folder.resolve("master.key"), !directory.holdsSecrets(), MasterKeySource.LOCAL, secure),
+                () -> now,
                 "the-first-key");
     }
 

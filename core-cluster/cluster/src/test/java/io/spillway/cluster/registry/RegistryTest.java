@@ -40,6 +40,7 @@ import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.keys.MasterKey;
+import io.spillway.keys.MasterKeySource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,7 +90,7 @@ class RegistryTest {
     }
 
     private MasterKey masterKey() throws IOException {
-        return MasterKey.load(folder.resolve("master.key"), !directory.holdsSecrets(), secure);
+        return MasterKey.load(folder.resolve("master.key"), !directory.holdsSecrets(), MasterKeySource.LOCAL, secure);
     }
 
     @Test

@@ -238,6 +238,7 @@ class InlineObjectsTest {
 
     private static RemoteCopy copy(Metachunk metachunk) {
         return new RemoteCopy("cold", "fingerprint", "bucket", "pack", Optional.empty(), Optional.empty(), 0,
+                metachunk.length(),
                 metachunk.length());
     }
 }

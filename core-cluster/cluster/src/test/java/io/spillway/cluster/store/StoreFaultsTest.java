@@ -376,6 +376,6 @@ class StoreFaultsTest {
 
     private static Location remoteOf(Metachunk metachunk) {
         return new Location.Remote(new RemoteCopy("cold", "fingerprint", "bucket", "pack", Optional.empty(),
-                Optional.empty(), metachunk.offset(), metachunk.length()));
+                Optional.empty(), metachunk.offset(), metachunk.length(), metachunk.length()));
     }
 }

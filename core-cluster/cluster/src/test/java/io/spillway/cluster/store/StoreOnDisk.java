@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,6 +25,8 @@ import io.spillway.cluster.chunk.DirectoryChunkVolume.VolumeSettings;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.conscience.NodeFacts;
+import io.spillway.cluster.conscience.Scoring;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.encryption.EncryptionSettings;
@@ -54,7 +57,7 @@ final class StoreOnDisk implements AutoCloseable {
     /** @param reserve bytes that each volume leaves free; with more than there are it takes no writes */
     StoreOnDisk(Path folder, Directory directory, Authoriser authoriser, RemoteChunks remote, int metachunkBytes,
             long reserve) throws ChunkException {
-        VolumeOwner owner = new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID()));
+        VolumeOwner owner = new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID()), Set.of());
         for (String name : List.of("one", "two")) {
             DirectoryChunkVolume.initialise(folder.resolve(name),
                     new VolumeIdentity(owner.cluster(), owner.node(), new VolumeId(UUID.randomUUID())));
@@ -62,7 +65,7 @@ final class StoreOnDisk implements AutoCloseable {
                     new VolumeSettings(reserve, readBuffers)));
         }
         InstantSource clock = InstantSource.system();
-        conscience = new Conscience(volumes, clock);
+        conscience = new Conscience(volumes, NodeFacts.NOTHING, Scoring.USUAL, Set.of(), clock);
         StoreSettings settings = new StoreSettings(owner.node(), metachunkBytes, INLINE,
                 new StoragePolicies(Map.of(SINGLE, StoragePolicy.copies(1), TWO, StoragePolicy.copies(2)),
                         SINGLE),

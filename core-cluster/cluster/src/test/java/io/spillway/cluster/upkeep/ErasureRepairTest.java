@@ -208,14 +208,14 @@ class ErasureRepairTest extends ManyVolumes {
         long sequence = backups.copyTo(bucket, folder.resolve("backup"));
         RemoteObject backup = new RemoteObject("cold", "f1", "vault", "b/1", Optional.of("v1"), Optional.empty(), 1,
                 "bb".repeat(32));
-        backups.record(bucket, backup, sequence);
+        backups.record(bucket, backup, sequence, Optional.empty());
         assertThat(backups.recorded(bucket).getFirst().complete()).isTrue();
 
         repair();
 
         for (boolean complete : List.of(false, false, true)) {
             assertThat(backups.recorded(bucket).getFirst().complete()).isEqualTo(complete);
-            backups.record(bucket, backup, sequence);
+            backups.record(bucket, backup, sequence, Optional.empty());
         }
     }
 

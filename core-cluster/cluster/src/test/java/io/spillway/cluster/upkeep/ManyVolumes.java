@@ -75,7 +75,8 @@ abstract class ManyVolumes {
     ContainerRef bucket;
     /** Runs only when a test says so. */
     Repair repair;
-    final VolumeOwner owner = new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID()));
+    final VolumeOwner owner = new VolumeOwner(new ClusterId(UUID.randomUUID()), new NodeId(UUID.randomUUID()),
+            Set.of());
     final List<VolumeId> volumes = new ArrayList<>();
     private final Map<String, byte[]> bodies = new HashMap<>();
 
@@ -87,11 +88,12 @@ abstract class ManyVolumes {
         }
         Duration week = Duration.ofDays(7);
         node = ClusterNode.open(
-                ClusterConfiguration
-                        .of(folder.resolve("directory"),
-                                volumes.stream().map(id -> folder.resolve(id.toString())).toList(), owner)
-                        .withStorage(new ClusterConfiguration.Storage(POLICIES, 4 << 20, 0, week, week, week, 1 << 20,
-                                1000, week)),
+                new ClusterConfiguration(folder.resolve("directory"),
+                        volumes.stream().map(id -> folder.resolve(id.toString())).toList(), owner,
+                        new ClusterConfiguration.Storage(POLICIES, 4 << 20, 0, week, week, week, 1 << 20,
+                                1000, week),
+                        ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.NORMAL, Map.of(),
+                        Optional.empty()),
                 new ClusterNode.Surroundings(new AccountAuthoriser(), RemoteChunks.NONE, Clock.systemUTC(),
                         new SecureRandom()));
         node.repair().close();

@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.conscience.NodeFacts;
+import io.spillway.cluster.conscience.Scoring;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.engine.ReverseDirectory;
@@ -91,6 +93,7 @@ class ReverseDirectoryTest extends ManyVolumes {
         // The test's volumes share one large file system.
         Conscience small = new Conscience(
                 node.conscience().own().stream().map(volume -> withCapacity(volume, capacity)).toList(),
+                NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
                 InstantSource.system());
 
         Balancer balancer = new Balancer(node.directory(), small, POLICIES, owner.node(), InstantSource.system(),

@@ -59,11 +59,6 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
         items = List.copyOf(items);
     }
 
-    public Section(List<Epoch> epochs, long from, long to, Instant complete, Optional<Stretch> stretch,
-            Optional<Settings> settings, List<Item> items) {
-        this(epochs, from, to, complete, stretch, settings, items, Optional.empty());
-    }
-
     /**
      * The present key of a renamed version. A site that holds the version moves it there, and so keeps its bytes.
      *

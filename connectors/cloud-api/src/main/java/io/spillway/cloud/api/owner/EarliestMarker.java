@@ -10,7 +10,6 @@ import io.spillway.cloud.api.CloudSource.BytesSource;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.Listing;
-import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 
 /**
@@ -24,13 +23,8 @@ record EarliestMarker(CloudStore store) implements OwnerMarker {
     @Override
     public Optional<Owner> read() throws CloudException {
         Optional<Owner> best = Optional.empty();
-        Optional<ListCursor> at = Optional.of(ListCursor.START);
-        while (at.isPresent()) {
-            Listing page = store.list(TargetOwnership.MARKER.value(), at.get(), PAGE);
-            for (Listing.Item item : page.items()) {
-                best = better(best, item);
-            }
-            at = page.next();
+        for (Listing.Item item : store.listAll(TargetOwnership.MARKER.value(), PAGE)) {
+            best = better(best, item);
         }
         return best;
     }

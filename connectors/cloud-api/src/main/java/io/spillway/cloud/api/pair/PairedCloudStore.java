@@ -17,8 +17,8 @@ import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.ForwardingCloudReader;
 import io.spillway.cloud.api.Generation;
-import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.StoredSource;
@@ -33,7 +33,6 @@ import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.cloud.api.pair.PairTag.Half;
-import io.spillway.line.Line;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,25 +40,22 @@ import org.jspecify.annotations.Nullable;
  * gone when neither has: what stands in one alone is seen by a listing only, so that it can be removed. Versions are not
  * seen, and equal bytes under one key are one object, whichever write brought them.
  */
-public final class PairedCloudStore implements CloudStore {
+public final class PairedCloudStore extends ForwardingCloudReader implements CloudStore {
     private final List<CloudStore> members;
     private final PairedReader reader;
     /** Asked once, since it is a call to each. */
     private volatile @Nullable TargetCapabilities capabilities;
 
     public PairedCloudStore(CloudStore first, CloudStore second) {
+        var reader = new PairedReader(first, second);
+        super(reader);
         this.members = List.of(first, second);
-        this.reader = new PairedReader(first, second);
+        this.reader = reader;
     }
 
     /** Reads the pair, and can tell of copies that it finds damaged. */
     public PairedReader reader() {
         return reader;
-    }
-
-    @Override
-    public Optional<Line> line() {
-        return reader.line();
     }
 
     @Override
@@ -105,31 +101,6 @@ public final class PairedCloudStore implements CloudStore {
         List<TargetFinding> findings = new ArrayList<>(members.getFirst().inspect());
         findings.addAll(members.getLast().inspect());
         return findings;
-    }
-
-    @Override
-    public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
-        return reader.open(ref, range);
-    }
-
-    @Override
-    public StoredObject stat(CloudRef ref) throws CloudException {
-        return reader.stat(ref);
-    }
-
-    @Override
-    public StoredObject recorded(CloudRef ref) throws CloudException {
-        return reader.recorded(ref);
-    }
-
-    @Override
-    public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
-        return reader.list(prefix, after, limit);
-    }
-
-    @Override
-    public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
-        return reader.uploads(prefix, after, limit);
     }
 
     /**

@@ -36,16 +36,6 @@ public final class TargetProbe {
         this.timeout = timeout;
     }
 
-    /** Probes once; several may run at once, also from other processes, since each has a key of its own. */
-    public ProbeReport run() {
-        return run(_ -> {});
-    }
-
-    /** The same, and tells of each step as it ends. */
-    public ProbeReport run(Consumer<ProbeStep> told) {
-        return run(Depth.BASIC, told);
-    }
-
     /** How much a probe tries. */
     public enum Depth {
         /** One small object. */
@@ -54,7 +44,7 @@ public final class TargetProbe {
         FULL
     }
 
-    /** Probes to a depth, and tells of each step as it ends. */
+    /** Probes to a depth, and tells of each step as it ends. Several may run at once, also from other processes, since each has a key of its own. */
     public ProbeReport run(Depth depth, Consumer<ProbeStep> told) {
         ProbeRun run = begin(told);
         ProbeReport basic = run.run();

@@ -20,7 +20,7 @@ public interface ProbeContract extends ContractTarget {
     @Test
     default void aProbeTriesEverythingAndLeavesNothing() throws Exception {
         StoredObject others = put("others", new byte[7]);
-        ProbeReport report = new TargetProbe(store()).run();
+        ProbeReport report = new TargetProbe(store()).run(TargetProbe.Depth.BASIC, _ -> {});
         assertThat(report.usable()).as("%s", report).isTrue();
         assertThat(report.target()).isEqualTo(store().identity());
         assertThat(report.capabilities()).contains(store().capabilities());
@@ -64,7 +64,7 @@ public interface ProbeContract extends ContractTarget {
 
     @Test
     default void aProbeSaysInWordsWhatTheTargetCanDo() {
-        ProbeReport report = new TargetProbe(store()).run();
+        ProbeReport report = new TargetProbe(store()).run(TargetProbe.Depth.BASIC, _ -> {});
         List<String> lines = report.abilities().stream().map(ability -> ability.name() + ": " + ability.value())
                 .toList();
         assertThat(lines).hasSize(15).contains("a range of an object: read")

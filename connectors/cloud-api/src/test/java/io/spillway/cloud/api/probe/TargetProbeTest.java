@@ -55,7 +55,7 @@ final class TargetProbeTest {
     }
 
     private ProbeReport probe(FaultRule... rules) {
-        return new TargetProbe(new FaultyCloudStore(target, rules)).run();
+        return new TargetProbe(new FaultyCloudStore(target, rules)).run(TargetProbe.Depth.BASIC, _ -> {});
     }
 
     private static ProbeStep.Failed failure(ProbeReport report, Action action) {
@@ -190,7 +190,8 @@ final class TargetProbeTest {
                 return refs.stream().<Removal>map(Removal.Gone::new).toList();
             }
         };
-        assertThat(failed(new TargetProbe(keeping).run())).containsExactly(Action.DELETE);
+        assertThat(failed(new TargetProbe(keeping).run(TargetProbe.Depth.BASIC, _ -> {})))
+                .containsExactly(Action.DELETE);
     }
 
     @Test
@@ -201,7 +202,7 @@ final class TargetProbeTest {
                 return new Listing(List.of(), Optional.empty());
             }
         };
-        assertThat(failed(new TargetProbe(hiding).run())).containsExactly(Action.LIST);
+        assertThat(failed(new TargetProbe(hiding).run(TargetProbe.Depth.BASIC, _ -> {}))).containsExactly(Action.LIST);
         holdsNothing();
     }
 
@@ -216,7 +217,7 @@ final class TargetProbeTest {
                 return super.put(key, source, PutCondition.ALWAYS, journal);
             }
         };
-        ProbeReport report = new TargetProbe(careless).run();
+        ProbeReport report = new TargetProbe(careless).run(TargetProbe.Depth.BASIC, _ -> {});
         assertThat(failure(report, Action.CONDITION).remedy()).contains("two appliances");
         assertThat(report.left()).isEmpty();
         assertThat(memory.list("", ListCursor.START, 10).items()).isEmpty();
@@ -231,7 +232,7 @@ final class TargetProbeTest {
                 return List.of(danger);
             }
         };
-        ProbeReport report = new TargetProbe(endangered).run();
+        ProbeReport report = new TargetProbe(endangered).run(TargetProbe.Depth.BASIC, _ -> {});
         assertThat(failed(report)).isEmpty();
         assertThat(report.findings()).containsExactly(danger);
         assertThat(report.usable()).isFalse();
@@ -240,7 +241,8 @@ final class TargetProbeTest {
     @Test
     void everyStepTellsHowLongItTook() {
         AtomicLong now = new AtomicLong();
-        ProbeReport report = new TargetProbe(target, () -> now.addAndGet(1000), new ProbeTimeout()).run();
+        ProbeReport report = new TargetProbe(target, () -> now.addAndGet(1000), new ProbeTimeout())
+                .run(TargetProbe.Depth.BASIC, _ -> {});
         assertThat(report.steps()).extracting(ProbeStep::took).containsOnly(Duration.ofNanos(1000));
     }
 
@@ -258,7 +260,7 @@ final class TargetProbeTest {
             protected void keepWaiting(Duration waited) throws TimeoutException {
                 super.keepWaiting(hangs.getCount() > 0 ? Duration.ZERO : LIMIT);
             }
-        }).run(told::add);
+        }).run(TargetProbe.Depth.BASIC, told::add);
 
         assertThat(failed(report)).containsExactly(step);
         assertThat(failure(report, step).problem()).isEqualTo("no answer came within 30 seconds");

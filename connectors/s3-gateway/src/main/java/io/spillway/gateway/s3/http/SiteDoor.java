@@ -16,18 +16,6 @@ public interface SiteDoor {
     /** How another site's calls are authorised, and no client's. */
     String SCHEME = "Spillway ";
 
-    SiteDoor CLOSED = new SiteDoor() {
-        @Override
-        public Optional<Visit> admit(String path, String authorization) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<Instant> asOf(NamespaceName namespace) {
-            return Optional.empty();
-        }
-    };
-
     /** Lets a call in by its head; empty if it is not the other site's. Quick. */
     Optional<Visit> admit(String path, String authorization);
 

@@ -57,7 +57,7 @@ public final class CertificateFiles implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // as JSSE wants it; never compared
     private record Pair(String name, X509Certificate[] chain, PrivateKey key) {}
 
-    private CertificateFiles(Path certificateFile, Path keyFile, Duration every) throws CertificateException {
+    CertificateFiles(Path certificateFile, Path keyFile, Duration every) throws CertificateException {
         this.certificateFile = certificateFile;
         this.keyFile = keyFile;
         this.seen = read();
@@ -73,10 +73,6 @@ public final class CertificateFiles implements AutoCloseable {
      */
     public static CertificateFiles open(Path certificate, Path key) throws CertificateException {
         return new CertificateFiles(certificate, key, LOOK_EVERY);
-    }
-
-    static CertificateFiles open(Path certificate, Path key, Duration every) throws CertificateException {
-        return new CertificateFiles(certificate, key, every);
     }
 
     /** The certificate in service, for whoever wants to know when it ends. */

@@ -67,7 +67,7 @@ class CertificateFilesTest {
 
     @Test
     void changedFilesAreReadAgainAndBrokenOnesLeaveTheFormerCertificate() throws Exception {
-        try (CertificateFiles files = CertificateFiles.open(certificate, key, SOON)) {
+        try (CertificateFiles files = new CertificateFiles(certificate, key, SOON)) {
             String begun = files.keyManager().chooseEngineServerAlias("RSA", null, null);
             // First the certificate without its key, as a tool writes them one after the other.
             copy("ec.crt", certificate);

@@ -7,11 +7,6 @@ import io.spillway.cluster.api.name.AccountName;
 /** The actions of IAM and STS, without their wire format. */
 @FunctionalInterface
 public interface IamApi {
-    /** For a gateway that serves S3 alone. */
-    IamApi NONE = _ -> {
-        throw new IamException(IamException.Code.INVALID_ACTION, "This endpoint serves only S3.");
-    };
-
     /**
      * Authorises and performs an action. A change is durable, and in force on every node, when this returns.
      *

@@ -1,7 +1,9 @@
 package io.spillway.cluster.api.digest;
 
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.zip.CRC32C;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 
@@ -34,5 +36,12 @@ public final class Digests {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java runtime has no " + key.getAlgorithm(), e);
         }
+    }
+
+    /** Consumes the remaining bytes. */
+    public static int crc32c(ByteBuffer bytes) {
+        var crc = new CRC32C();
+        crc.update(bytes);
+        return (int) crc.getValue();
     }
 }

@@ -126,11 +126,5 @@ public sealed interface Location {
      * @param stored bytes that it takes in the pack; another number than {@code length} if it is compressed
      */
     record RemoteCopy(String target, String fingerprint, String bucket, String key, Optional<String> version,
-            Optional<String> etag, long offset, long length, long stored) {
-        /** Of bytes that stand there as they are. */
-        public RemoteCopy(String target, String fingerprint, String bucket, String key, Optional<String> version,
-                Optional<String> etag, long offset, long length) {
-            this(target, fingerprint, bucket, key, version, etag, offset, length, length);
-        }
-    }
+            Optional<String> etag, long offset, long length, long stored) {}
 }

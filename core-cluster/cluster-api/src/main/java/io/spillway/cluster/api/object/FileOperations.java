@@ -30,11 +30,7 @@ public interface FileOperations {
     /** Both conditions hold at the moment of the rename. */
     record RenameRequest(ContainerName container, ObjectKey source, ObjectKey destination,
             Predicate<ObjectStat> sourceCondition, Predicate<Optional<ObjectStat>> destinationCondition,
-            Optional<ClientToken> token) {
-        public RenameRequest(ContainerName container, ObjectKey source, ObjectKey destination) {
-            this(container, source, destination, _ -> true, _ -> true, Optional.empty());
-        }
-    }
+            Optional<ClientToken> token) {}
 
     /**
      * Makes a rename idempotent for an hour.

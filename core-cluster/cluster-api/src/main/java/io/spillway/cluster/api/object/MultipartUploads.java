@@ -90,14 +90,6 @@ public interface MultipartUploads {
         public static Completion of(CompletedPart... parts) {
             return new Completion(List.of(parts), ObjectClaim.NONE, WriteCondition.ALWAYS);
         }
-
-        public Completion on(WriteCondition other) {
-            return new Completion(parts, claim, other);
-        }
-
-        public Completion claiming(ObjectClaim other) {
-            return new Completion(parts, other, condition);
-        }
     }
 
     /**

@@ -52,14 +52,6 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
                 lock, Optional.empty());
     }
 
-    /** One that is not locked. */
-    public ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size, String etag, Instant modified,
-            ObjectAttributes attributes, Tags tags, List<Checksum> checksums, StoragePolicyName storagePolicy,
-            String storageClass, List<Long> partSizes) {
-        this(ref, publicId, size, etag, modified, attributes, tags, checksums, storagePolicy, storageClass, partSizes,
-                ObjectLock.NONE);
-    }
-
     /** The same as a current object that lifecycle rules expire so. */
     public ObjectStat under(Deadlines deadlines) {
         return new ObjectStat(ref, publicId, size, etag, modified, attributes, tags, checksums, storagePolicy,

@@ -89,11 +89,6 @@ public interface ContainerBackups {
     void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain)
             throws ObjectStoreException;
 
-    /** Records a full backup that no increment builds on. */
-    default void record(ContainerRef container, RemoteObject backup, long sequence) throws ObjectStoreException {
-        record(container, backup, sequence, Optional.empty());
-    }
-
     /** The newest backup in each target, as recorded. */
     List<Recorded> recorded(ContainerRef container) throws ObjectStoreException;
 

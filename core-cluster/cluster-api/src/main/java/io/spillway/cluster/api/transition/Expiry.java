@@ -29,12 +29,7 @@ public interface Expiry {
      * @param keeper who has copies that are to stay, as a follower of the change log. Nothing expires while it follows the bucket,
      *     and from the first version that does, it never follows it again by itself.
      */
-    record ByRule(String policy, long version, String rule, int brake, Optional<String> keeper) {
-        /** What expires is not needed any more. */
-        public ByRule(String policy, long version, String rule, int brake) {
-            this(policy, version, rule, brake, Optional.empty());
-        }
-    }
+    record ByRule(String policy, long version, String rule, int brake, Optional<String> keeper) {}
 
     /**
      * A version as it was when it was judged. It is left alone if anything about it has changed since.

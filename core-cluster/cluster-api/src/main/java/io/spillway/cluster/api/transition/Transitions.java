@@ -29,17 +29,11 @@ public interface Transitions {
     Instant FOREVER = Instant.parse("9999-12-31T23:59:59.999Z");
 
     /**
-     * Plans an intent, in the state {@link TransitionState.Planned}.
+     * Plans the same movement for several versions, each in the state {@link TransitionState.Planned}.
      *
-     * @return the stored intent; empty if the generation is no longer the object's, its bytes already are where the
+     * @return the stored intents, in their order; none if a generation is no longer the object's, its bytes already are where the
      *         movement would take them, or the version has an open intent
      */
-    default Optional<Intent> plan(IntentId id, ContainerRef container, Generation generation, Cause cause,
-            Movement movement) throws ObjectStoreException {
-        return plan(container, cause, movement, Map.of(id, generation)).stream().findFirst();
-    }
-
-    /** Plans the same movement for several versions. Answers the intents that were planned, in their order. */
     List<Intent> plan(ContainerRef container, Cause cause, Movement movement, Map<IntentId, Generation> versions)
             throws ObjectStoreException;
 

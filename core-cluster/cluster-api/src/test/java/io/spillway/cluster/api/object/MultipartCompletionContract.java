@@ -140,7 +140,7 @@ public interface MultipartCompletionContract extends StoreFixture {
     private static ObjectStat complete(Tenant tenant, MultipartUploads.UploadRef upload,
             MultipartUploads.CompletedPart part, MultipartUploads.ObjectClaim claim) throws ObjectStoreException {
         return tenant.store().completeUpload(tenant.context(), upload,
-                MultipartUploads.Completion.of(part).claiming(claim));
+                new MultipartUploads.Completion(List.of(part), claim, WriteCondition.ALWAYS));
     }
 
     private static ObjectStat completed(Tenant tenant, ChecksumAlgorithm algorithm, Checksum.Kind kind, byte[] first,
@@ -247,11 +247,13 @@ public interface MultipartCompletionContract extends StoreFixture {
 
         assertThatExceptionOfType(ObjectStoreException.PreconditionFailed.class).isThrownBy(() -> store()
                 .completeUpload(tenant.context(), upload,
-                        MultipartUploads.Completion.of(part).on(WriteCondition.IF_ABSENT)));
+                        new MultipartUploads.Completion(List.of(part), MultipartUploads.ObjectClaim.NONE,
+                                WriteCondition.IF_ABSENT)));
         assertThat(tenant.stat("key")).isEqualTo(other);
 
         store().completeUpload(tenant.context(), upload,
-                MultipartUploads.Completion.of(part).on(new WriteCondition.IfMatch(other.etag())));
+                new MultipartUploads.Completion(List.of(part), MultipartUploads.ObjectClaim.NONE,
+                        new WriteCondition.IfMatch(other.etag())));
         assertThat(tenant.read("key")).isEqualTo(Tenant.text("part"));
     }
 

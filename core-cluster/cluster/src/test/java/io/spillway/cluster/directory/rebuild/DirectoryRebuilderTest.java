@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -59,6 +60,7 @@ import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.Writes;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder.Secrets;
 import io.spillway.keys.MasterKey;
+import io.spillway.keys.MasterKeySource;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -104,10 +106,13 @@ class DirectoryRebuilderTest extends RebuildScenario {
     private void uploading(ContainerRef container, String key, long term) throws Exception {
         ObjectVersion version = current(container, key).orElseThrow();
         Intent planned = directory.transitions()
-                .plan(new IntentId(Writes.hex(random, 16)), container,
-                        new Generation(version.key(), version.version(), version.head().size(), version.digest()),
+                .plan(container,
                         new Cause.ByRule("p", 1, "r", Instant.EPOCH),
-                        new Movement.Tier("cold", "f1", "COLD", Duration.ZERO))
+                        new Movement.Tier("cold", "f1", "COLD", Duration.ZERO),
+                        Map.of(new IntentId(Writes.hex(random, 16)),
+                                new Generation(version.key(), version.version(), version.head().size(),
+                                        version.digest())))
+                .stream().findFirst()
                 .orElseThrow();
         var _ = directory.transitions().advance(planned, ((Planned) planned.state())
                 .upload(new Attempt(1, new Epoch(term, new NodeId(new UUID(1, 2))), "vault", "p/x-1.pack")));
@@ -294,8 +299,8 @@ class DirectoryRebuilderTest extends RebuildScenario {
     @Test
     void aWrongMasterKeyIsToldBeforeAnythingIsPublished() throws Exception {
         var random = new SecureRandom();
-        var right = MasterKey.load(folder.resolve("right"), true, random);
-        var wrong = MasterKey.load(folder.resolve("wrong"), true, random);
+        var right = MasterKey.load(folder.resolve("right"), true, MasterKeySource.LOCAL, random);
+        var wrong = MasterKey.load(folder.resolve("wrong"), true, MasterKeySource.LOCAL, random);
         SealedAccessKeys.open(directory, List::of, right, Clock.systemUTC(), "the-first-key")
                 .add(new AccessKey("AKIA1", new Secret("hush"), ACCOUNT), Optional.empty());
         Path namespace = namespace();

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
@@ -244,34 +245,26 @@ final class IntentCommands {
      * copy of the file was made, and then its chunks may be all that is left of the object.
      */
     static void giveUpRecallsUnheard(Transaction tx) {
-        List<Intent> page = IntentTable.open(tx.file(), null, PAGE);
-        while (!page.isEmpty()) {
-            for (Intent intent : page) {
-                if (intent.state() instanceof Fetching || intent.state() instanceof Fetched) {
-                    IntentTable.store(tx, at(intent, new Abandoned("the node was lost during the recall")));
-                }
+        forEachOpen(tx, intent -> {
+            if (intent.state() instanceof Fetching || intent.state() instanceof Fetched) {
+                IntentTable.store(tx, at(intent, new Abandoned("the node was lost during the recall")));
             }
-            page = IntentTable.open(tx.file(), page.getLast().id(), PAGE);
-        }
+        });
     }
 
     /** Objects that were in both places, and whose local bytes are lost, are in their target alone. */
     static void releaseLost(Transaction tx, VolumesAtHand volumes) {
-        List<Intent> page = IntentTable.open(tx.file(), null, PAGE);
-        while (!page.isEmpty()) {
-            for (Intent intent : page) {
-                if (intent.state() instanceof Committed committed) {
-                    generation(tx, intent.generation())
-                            .filter(version -> MetachunkTable.of(tx.file(), version.raw()).stream()
-                                    .map(Metachunk::location).anyMatch(volumes::isLostHere))
-                            .ifPresent(version -> {
-                                Relocation.toRemote(tx, version, (Movement.Tier) intent.movement());
-                                IntentTable.store(tx, at(intent, committed.release(committed.evidence())));
-                            });
-                }
+        forEachOpen(tx, intent -> {
+            if (intent.state() instanceof Committed committed) {
+                generation(tx, intent.generation())
+                        .filter(version -> MetachunkTable.of(tx.file(), version.raw()).stream()
+                                .map(Metachunk::location).anyMatch(volumes::isLostHere))
+                        .ifPresent(version -> {
+                            Relocation.toRemote(tx, version, (Movement.Tier) intent.movement());
+                            IntentTable.store(tx, at(intent, committed.release(committed.evidence())));
+                        });
             }
-            page = IntentTable.open(tx.file(), page.getLast().id(), PAGE);
-        }
+        });
     }
 
     /** Whoever moved a version whose local bytes are lost has nothing more to move. */
@@ -285,13 +278,9 @@ final class IntentCommands {
 
     /** Ends all that is under way. What has been committed is taken back, and the bytes are here alone again. */
     static void giveUpAll(Transaction tx, String reason, Graces graces) {
-        List<Intent> page = IntentTable.open(tx.file(), null, PAGE);
-        while (!page.isEmpty()) {
-            for (Intent intent : page) {
-                Advance _ = advance(tx, intent, new Abandoned(reason), graces);
-            }
-            page = IntentTable.open(tx.file(), page.getLast().id(), PAGE);
-        }
+        forEachOpen(tx, intent -> {
+            Advance _ = advance(tx, intent, new Abandoned(reason), graces);
+        });
     }
 
     static Outcome advance(Transaction tx, AdvanceIntent command) {
@@ -429,5 +418,13 @@ final class IntentCommands {
     private static boolean nextAttempt(Attempted from, TransitionState next) {
         return next instanceof Uploading(var attempt, var _) && attempt.number() > from.attempt().number()
                 && attempt.owner().term() >= from.attempt().owner().term();
+    }
+
+    private static void forEachOpen(Transaction tx, Consumer<Intent> action) {
+        List<Intent> page = IntentTable.open(tx.file(), null, PAGE);
+        while (!page.isEmpty()) {
+            page.forEach(action);
+            page = IntentTable.open(tx.file(), page.getLast().id(), PAGE);
+        }
     }
 }

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.zip.CRC32C;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
+import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -308,9 +308,8 @@ final class Sections {
 
     /** A small body is one block. */
     private static boolean isSound(Metachunk small) {
-        CRC32C crc = new CRC32C();
-        crc.update(((Location.Inline) small.location()).bytes().bytes());
-        return ByteBuffer.wrap(small.blocks().bytes()).getInt() == (int) crc.getValue();
+        return ByteBuffer.wrap(small.blocks().bytes()).getInt() == Digests
+                .crc32c(ByteBuffer.wrap(((Location.Inline) small.location()).bytes().bytes()));
     }
 
     /** The bytes of a small object, if they are in the file. */

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeAddress;
@@ -119,7 +120,7 @@ final class CatchUp {
                 return;
             } catch (IOException | RuntimeException e) {
                 LOG.warn("the metadata cannot be copied now; retrying: {}", e.getMessage());
-                if (!DirectoryGroup.pause(BETWEEN_ATTEMPTS)) {
+                if (!Waits.sleep(BETWEEN_ATTEMPTS)) {
                     return;
                 }
             }

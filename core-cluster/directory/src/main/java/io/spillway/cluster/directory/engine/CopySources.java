@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeClient;
 import io.spillway.cluster.link.RefusedCall;
@@ -60,7 +61,7 @@ final class CopySources {
                 return;
             } catch (IOException e) {
                 if (++failures >= ATTEMPTS || isRefusal(e, RefusedCall.FORBIDDEN) || !wanted.getAsBoolean()
-                        || !DirectoryGroup.pause(RETRY_PAUSE)) {
+                        || !Waits.sleep(RETRY_PAUSE)) {
                     throw new IOException(what + " failed: " + e.getMessage()
                             + ". Check the other nodes, then repeat the command; it resumes", e);
                 }

@@ -18,6 +18,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatTooNewException;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.ContainerFiles;
@@ -347,19 +348,8 @@ final class DirectoryGroup implements AutoCloseable {
         }
     }
 
-    /** Answers false if the thread is to end. */
-    static boolean pause(Duration time) {
-        try {
-            Thread.sleep(time);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-    }
-
     static boolean pause() {
-        return pause(Duration.ofMillis(RETRY_PAUSE_MILLIS));
+        return Waits.sleep(Duration.ofMillis(RETRY_PAUSE_MILLIS));
     }
 
     /** Why nothing can be added now; empty while it can. */

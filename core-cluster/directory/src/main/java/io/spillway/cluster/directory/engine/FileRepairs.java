@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.Outcome;
@@ -82,12 +83,12 @@ final class FileRepairs implements GroupApplier.Damages {
                         && (!group.files().containers().isIntact(ref) || badRows.add(ref))) {
                     group.handOver();
                 }
-                for (int i = 0; i < TRIES && !group.isClosed() && DirectoryGroup.pause(BETWEEN); i++) {
+                for (int i = 0; i < TRIES && !group.isClosed() && Waits.sleep(BETWEEN); i++) {
                     if (!group.leads() && replace(ref)) {
                         return;
                     }
                 }
-                boolean _ = DirectoryGroup.pause(COPYING);
+                boolean _ = Waits.sleep(COPYING);
             } finally {
                 met.remove(ref);
             }
@@ -102,7 +103,7 @@ final class FileRepairs implements GroupApplier.Damages {
 
     private void repair(ContainerRef ref) {
         while (!group.isStarted() || !closeGap(ref)) {
-            if (group.isClosed() || !DirectoryGroup.pause(BETWEEN)) {
+            if (group.isClosed() || !Waits.sleep(BETWEEN)) {
                 return;
             }
         }

@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
@@ -189,10 +190,6 @@ final class Flusher implements AutoCloseable {
     public void close() {
         stopped = true;
         hurry.release();
-        try {
-            thread.join(Duration.ofSeconds(30));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Waits.join(thread, Duration.ofSeconds(30));
     }
 }

@@ -21,6 +21,7 @@ import java.util.stream.Gatherers;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.HandoffState;
 import io.spillway.cluster.directory.group.WorkIndex;
@@ -210,7 +211,7 @@ final class HostedGroups implements AutoCloseable {
                     group.on(self).filter(own -> !group.members().contains(own))
                             .ifPresent(own -> absent.put(own.name(), System.nanoTime()));
                 }
-                boolean _ = DirectoryGroup.pause(RETRY);
+                boolean _ = Waits.sleep(RETRY);
             }
         }
     }
@@ -312,11 +313,7 @@ final class HostedGroups implements AutoCloseable {
     }
 
     private static void await(Thread worker) {
-        try {
-            boolean _ = worker.join(RETRY);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        Waits.join(worker, RETRY);
     }
 
     Map<Integer, Long> led() {

@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.raft.JointQuestion;
@@ -98,7 +99,7 @@ final class RootCache implements AutoCloseable {
 
     private static void discard(NamespaceFile replaced) {
         // Its last readers are done by then.
-        boolean _ = DirectoryGroup.pause(RemoteGroup.DOWN_AFTER);
+        boolean _ = Waits.sleep(RemoteGroup.DOWN_AFTER);
         replaced.close();
         try {
             Database.deleteWithCompanions(replaced.logged().path());

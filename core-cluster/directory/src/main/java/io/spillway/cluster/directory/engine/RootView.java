@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.topology.BucketHome;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -100,7 +101,7 @@ final class RootView implements AutoCloseable {
                 }
                 LOG.info("Waiting for a quorum of the root group's members");
             }
-            if (System.nanoTime() - deadline > 0 || !DirectoryGroup.pause(Duration.ofSeconds(1))) {
+            if (System.nanoTime() - deadline > 0 || !Waits.sleep(Duration.ofSeconds(1))) {
                 throw new IOException("this node has not reached the root group; start its members."
                         + " If most are lost for good, run on a surviving member: spillway cluster recover");
             }

@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 
+import io.spillway.cluster.api.digest.Digests;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
@@ -158,7 +158,7 @@ final class LogTail {
         if (size == 0 || bytes.get(at) != TERM_TAG || end + CHECKSUM_BYTES > bytes.capacity()) {
             return -1;
         }
-        if (checksum(bytes.slice(start, end - start)) != bytes.getInt(end)) {
+        if (Digests.crc32c(bytes.slice(start, end - start)) != bytes.getInt(end)) {
             return -1;
         }
         try {
@@ -231,19 +231,13 @@ final class LogTail {
                 // Shorter than 128 bytes, so its length takes one.
                 ByteBuffer bytes = ByteBuffer.allocate(1 + entry.length + CHECKSUM_BYTES).put((byte) entry.length)
                         .put(entry);
-                bytes.putInt(checksum(bytes.slice(0, bytes.position()))).flip();
+                bytes.putInt(Digests.crc32c(bytes.slice(0, bytes.position()))).flip();
                 while (bytes.hasRemaining()) {
                     end += channel.write(bytes, end);
                 }
             }
             channel.force(true);
         }
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 
     private static int varintBytes(int value) {

@@ -95,20 +95,11 @@ public final class ReplicatedLog implements AutoCloseable {
 
     /**
      * Opens the log in this directory, or begins one if the directory is empty, and returns when everything in it that
-     * is not durable in the files has been applied again.
-     *
-     * @throws IOException if the log is damaged, or missing although the directory has been in use
-     */
-    public static ReplicatedLog open(Path directory, ReplicatedLogSettings settings, BatchApplier applier)
-            throws IOException {
-        return open(directory, settings, applier, new Membership.Alone(), () -> {});
-    }
-
-    /**
-     * The same as a member of a group. It returns before this member has heard of the others: {@link #awaitCurrent} tells when it has
+     * is not durable in the files has been applied again. As a member of a group it returns before this member has heard of the others: {@link #awaitCurrent} tells when it has
      * all that was answered.
      *
      * @param fallenBehind run when this member needs a copy of the directory's files, since the others have purged what it lacks
+     * @throws IOException if the log is damaged, or missing although the directory has been in use
      */
     public static ReplicatedLog open(Path directory, ReplicatedLogSettings settings, BatchApplier applier,
             Membership membership, Runnable fallenBehind) throws IOException {

@@ -179,7 +179,7 @@ class CommandCodecTest {
 
     private static Location location(Random random) {
         RemoteCopy copy = new RemoteCopy("cold", "f1", "bucket", text(random), Optional.empty(),
-                Optional.of(text(random)), 1, 2);
+                Optional.of(text(random)), 1, 2, 2);
         Location.Near inline = new Location.Inline(new InlineBytes(bytes(random, random.nextInt(3000))));
         return any(random, inline, new Location.Local(List.of(REPLICA)), new Location.Remote(copy),
                 new Location.Both(inline, copy));

@@ -131,7 +131,7 @@ class VersionLockTest {
     }
 
     private static ExpireVersions expire(VersionId version, long place, Optional<Instant> touched) {
-        return new ExpireVersions(REF, new Expiry.ByRule("archive", 1, "old", 10), Expiry.KEPT,
+        return new ExpireVersions(REF, new Expiry.ByRule("archive", 1, "old", 10, Optional.empty()), Expiry.KEPT,
                 List.of(new Expiring(new Expiry.Due(KEY, version, place, touched), version)));
     }
 

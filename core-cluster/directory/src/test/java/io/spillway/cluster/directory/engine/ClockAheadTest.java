@@ -59,7 +59,7 @@ class ClockAheadTest {
                     Optional.empty())).container().ref();
             CommitObject put = writes.put(ref, "k", 1);
             directory.propose(put);
-            assertThat(directory.expiry().expire(ref, new ByRule("old", 1, "all", 100),
+            assertThat(directory.expiry().expire(ref, new ByRule("old", 1, "all", 100, Optional.empty()),
                     List.of(new Due(new ObjectKey("k"), put.version(), 1, Optional.empty())))).isEqualTo(
                             new Result(1, 0));
         }
@@ -90,7 +90,7 @@ class ClockAheadTest {
                 directory.propose(put);
                 due.add(new Due(new ObjectKey("k" + i), put.version(), 1, Optional.empty()));
             }
-            ByRule rule = new ByRule("old", 1, "all", 10);
+            ByRule rule = new ByRule("old", 1, "all", 10, Optional.empty());
             assertThat(directory.expiry().expire(ref, rule, due.subList(0, 10))).isEqualTo(new Result(10, 0));
             now = now.plus(Duration.ofDays(10));
             assertThat(directory.expiry().expire(ref, rule, due.subList(10, 20))).isEqualTo(new Result(0, 10));
@@ -195,7 +195,7 @@ class ClockAheadTest {
             now = now.plus(Duration.ofDays(700));
             write(directory, ref, "ahead");
             now = now.minus(Duration.ofDays(700));
-            ByRule rule = new ByRule("old", 1, "all", 10);
+            ByRule rule = new ByRule("old", 1, "all", 10, Optional.empty());
             assertThat(directory.expiry().expire(ref, rule, due)).isEqualTo(new Result(10, 20));
             assertThat(directory.expiry().expired(ref, "", Optional.empty(), 1).getFirst()).satisfies(gone -> {
                 assertThat(gone.at()).isEqualTo(now);

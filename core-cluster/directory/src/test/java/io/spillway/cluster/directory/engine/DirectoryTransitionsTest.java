@@ -61,7 +61,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
             assertThat(both.copy().version()).contains("v1");
         });
         assertThat(transitions.containersWithOpenIntents(Optional.empty(), 10)).containsExactly(container);
-        directory.backups().record(container, remote(), 2);
+        directory.backups().record(container, remote(), 2, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         assertThat(location()).isInstanceOf(Location.Remote.class);
         assertThat(directory.current(container, KEY)).map(ObjectVersion::storageClass).contains("GLACIER");
@@ -84,7 +84,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
         tag("verified");
         Intent committed = advanced(verified, ((Verified) verified.state()).commit(FAR));
         tag("committed");
-        directory.backups().record(container, remote(), 1_000);
+        directory.backups().record(container, remote(), 1_000, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         assertThat(location()).isInstanceOf(Location.Remote.class);
         tag("remote");
@@ -125,7 +125,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
         assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, SharedPack.MOST,
                 PackEntry.bytes(places), FAR, intents,
                 places))).hasSize(SharedPack.MOST);
-        directory.backups().record(container, remote(), 1_000_000);
+        directory.backups().record(container, remote(), 1_000_000, Optional.empty());
         List<Intent> committed = new ArrayList<>();
         for (Intent intent : intents) {
             committed.add(transitions.find(container, intent.id()).orElseThrow());
@@ -142,14 +142,14 @@ class DirectoryTransitionsTest extends TransitionScenario {
         Intent committed = committed();
         TransitionState release = ((Committed) committed.state()).release(EVIDENCE);
         assertThat(transitions.advance(committed, release)).isEqualTo(new Advance.NotBackedUp());
-        directory.backups().record(container, remote(), 1);
+        directory.backups().record(container, remote(), 1, Optional.empty());
         assertThat(transitions.advance(committed, release)).as("a backup from before the commit")
                 .isEqualTo(new Advance.NotBackedUp());
         Path copy = folder.resolve("copy.db");
         long sequence = directory.backups().copyTo(container, copy);
         assertThat(copy).exists();
         assertThat(sequence).isEqualTo(2);
-        directory.backups().record(container, remote(), sequence);
+        directory.backups().record(container, remote(), sequence, Optional.empty());
         advanced(committed, release);
     }
 
@@ -201,12 +201,15 @@ class DirectoryTransitionsTest extends TransitionScenario {
     @Test
     void aVersionHasOneOpenIntentAndBytesThatAreThereAreNotMoved() throws Exception {
         plan(TIER);
-        assertThat(transitions.plan(new IntentId(Writes.hex(random, 16)), container, generation(), CAUSE, TIER))
+        assertThat(transitions.plan(container, CAUSE, TIER, Map.of(new IntentId(Writes.hex(random, 16)), generation()))
+                .stream().findFirst())
                 .isEmpty();
         Generation stale = new Generation(KEY, generation().version(), 99, generation().digest());
-        assertThat(transitions.plan(new IntentId(Writes.hex(random, 16)), container, stale, CAUSE, TIER)).isEmpty();
-        assertThat(transitions.plan(new IntentId(Writes.hex(random, 16)), container, generation(), CAUSE,
-                new Movement.Recall("cold"))).as("nothing to recall").isEmpty();
+        assertThat(transitions.plan(container, CAUSE, TIER, Map.of(new IntentId(Writes.hex(random, 16)), stale))
+                .stream().findFirst()).isEmpty();
+        assertThat(transitions.plan(container, CAUSE,
+                new Movement.Recall("cold"), Map.of(new IntentId(Writes.hex(random, 16)), generation())).stream()
+                .findFirst()).as("nothing to recall").isEmpty();
     }
 
     @Test
@@ -338,7 +341,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
         long expected = transitions.expect(container, "cold", "f1", attempt(1, 1), FAR);
         assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, 100, 1000, FAR, planned,
                 Collections.nCopies(100, new PackEntry(20, 10))))).hasSize(100);
-        directory.backups().record(container, remote(), 1_000);
+        directory.backups().record(container, remote(), 1_000, Optional.empty());
         List<Intent> committed = transitions.open(container, Optional.empty(), 1000);
         assertThat(transitions.release(committed, EVIDENCE)).hasSize(100);
 

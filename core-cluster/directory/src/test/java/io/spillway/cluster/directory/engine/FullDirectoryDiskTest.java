@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -144,9 +145,11 @@ class FullDirectoryDiskTest {
         assertThat(last).as("after %s buckets", made.size()).isInstanceOfSatisfying(Outcome.Refused.class,
                 refused -> assertThat(refused.refusal()).isInstanceOf(Refusal.NoRoom.class));
         assertThat(directory.hasRoomForBytes()).isFalse();
-        assertThatThrownBy(() -> directory.transitions().plan(new IntentId("1".repeat(32)), made.getFirst(),
-                new Generation(new ObjectKey("k"), new VersionId("2".repeat(32)), 1, "digest"),
-                new Cause.ByRequest("test", Instant.now()), new Movement.Recall("cold")))
+        assertThatThrownBy(() -> directory.transitions().plan(made.getFirst(),
+                new Cause.ByRequest("test", Instant.now()), new Movement.Recall("cold"),
+                Map.of(new IntentId("1".repeat(32)),
+                        new Generation(new ObjectKey("k"), new VersionId("2".repeat(32)), 1, "digest")))
+                .stream().findFirst())
                 .as("the rest of the room is for deletes and releases").hasMessageContaining("nearly full");
         for (ContainerRef ref : made) {
             assertThat(directory.deleteContainer(ref)).isInstanceOf(Outcome.Done.class);

@@ -3,7 +3,6 @@ package io.spillway.cluster.directory.engine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.location.Location;
@@ -33,7 +32,7 @@ class InlineTransitionsTest extends TransitionScenario {
         Intent committed = committed();
         assertThat(location()).isInstanceOfSatisfying(Location.Both.class,
                 both -> assertThat(both.near()).isEqualTo(small.metachunks().getFirst().location()));
-        directory.backups().record(container, remote(), 1_000);
+        directory.backups().record(container, remote(), 1_000, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         assertThat(location()).isInstanceOf(Location.Remote.class);
         assertThat(garbage()).isEmpty();
@@ -52,7 +51,7 @@ class InlineTransitionsTest extends TransitionScenario {
     void whatIsRecalledIsChunksWhateverItWas() throws Exception {
         CommitObject small = putInline();
         Intent committed = committed();
-        directory.backups().record(container, remote(), 1_000);
+        directory.backups().record(container, remote(), 1_000, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         WriteId write = new WriteId(Writes.hex(random, 16));
         Metachunk fetched = writes.metachunk(0, 0, 100);

@@ -90,7 +90,7 @@ class StoragePolicyChangeTest extends TransitionScenario {
         Intent verified = verified();
         assertThat(transitions.store(container, DISKS, List.of(candidate()))).isOne();
         Intent committed = advanced(verified, ((Verified) verified.state()).commit(FAR));
-        directory.backups().record(container, remote(), 1_000);
+        directory.backups().record(container, remote(), 1_000, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         assertThat(storagePolicy()).isEqualTo(DISKS);
 

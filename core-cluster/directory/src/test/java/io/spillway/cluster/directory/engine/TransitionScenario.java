@@ -6,6 +6,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -91,7 +92,8 @@ abstract class TransitionScenario {
     }
 
     Intent plan(Movement movement) throws Exception {
-        return transitions.plan(new IntentId(Writes.hex(random, 16)), container, generation(), CAUSE, movement)
+        return transitions.plan(container, CAUSE, movement, Map.of(new IntentId(Writes.hex(random, 16)), generation()))
+                .stream().findFirst()
                 .orElseThrow();
     }
 
@@ -127,7 +129,7 @@ abstract class TransitionScenario {
 
     Intent released() throws Exception {
         Intent committed = committed();
-        directory.backups().record(container, remote(), 1_000);
+        directory.backups().record(container, remote(), 1_000, Optional.empty());
         return advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
     }
 

@@ -119,7 +119,8 @@ class GroupOfLogsTest {
     private Node founder() throws Exception {
         Node first = new Node("a");
         java.nio.file.Files.createDirectories(first.path());
-        try (ReplicatedLog alone = ReplicatedLog.open(first.path(), ReplicatedLogSettings.SMALL, first.files)) {
+        try (ReplicatedLog alone = ReplicatedLog.open(first.path(), ReplicatedLogSettings.SMALL, first.files,
+                new Membership.Alone(), () -> {})) {
             for (int i = 0; i < 5; i++) {
                 alone.propose(("alone-" + i).getBytes(StandardCharsets.UTF_8), PATIENCE);
             }

@@ -52,7 +52,7 @@ class ReplicatedLogTest {
     @Test
     void anAnswerComesFromTheApplier() throws Exception {
         Recorder recorder = new Recorder();
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             assertThat(text(log.propose(bytes("a"), PATIENCE))).isEqualTo("did a");
             assertThat(text(log.propose(bytes("b"), PATIENCE))).isEqualTo("did b");
         }
@@ -62,14 +62,14 @@ class ReplicatedLogTest {
     @Test
     void replayBeginsBehindTheDurablePosition() throws Exception {
         Recorder first = new Recorder();
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, first)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, first, new Membership.Alone(), () -> {})) {
             for (int i = 0; i < 10; i++) {
                 log.propose(bytes("op" + i), PATIENCE);
             }
             log.durableUpTo(first.positions.get(5));
         }
         Recorder second = new Recorder();
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, second)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, second, new Membership.Alone(), () -> {})) {
             assertThat(log.durable()).isEqualTo(first.positions.get(5));
             assertThat(second.applied).containsExactly("op6", "op7", "op8", "op9");
             assertThat(text(log.propose(bytes("next"), PATIENCE))).isEqualTo("did next");
@@ -85,7 +85,7 @@ class ReplicatedLogTest {
                 return true;
             }
         };
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             log.propose(bytes("a"), PATIENCE);
             log.member.server().close();
 
@@ -99,7 +99,7 @@ class ReplicatedLogTest {
         Recorder recorder = new Recorder();
         int callers = 64;
         int each = 50;
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder);
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {});
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             CountDownLatch start = new CountDownLatch(1);
             List<Future<?>> done = new ArrayList<>();
@@ -132,7 +132,7 @@ class ReplicatedLogTest {
     void whatIsDurableInTheFilesIsPurgedFromTheLog() throws Exception {
         Recorder recorder = new Recorder();
         byte[] large = new byte[200 << 10];
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             for (int i = 0; i < 30; i++) {
                 log.propose(large, PATIENCE);
             }
@@ -146,13 +146,14 @@ class ReplicatedLogTest {
             log.propose(bytes("after"), PATIENCE);
         }
         Recorder again = new Recorder();
-        ReplicatedLog.open(directory, SETTINGS, again).close();
+        ReplicatedLog.open(directory, SETTINGS, again, new Membership.Alone(), () -> {}).close();
         assertThat(again.applied).containsExactly("after");
     }
 
     @Test
     void anOperationLargerThanAnEntryIsRefusedAndTheLogGoesOn() throws Exception {
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, new Recorder())) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(),
+                () -> {})) {
             assertThatThrownBy(() -> log.propose(new byte[SETTINGS.maxEntryBytes()], PATIENCE))
                     .isInstanceOf(ProposalRefused.class).hasMessageContaining("stage it in pieces");
             byte[] largest = new byte[SETTINGS.maxEntryBytes() - 16];
@@ -166,16 +167,17 @@ class ReplicatedLogTest {
         BatchApplier failing = (position, operations) -> {
             throw new IllegalStateException("the disk is gone");
         };
-        ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, failing);
+        ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, failing, new Membership.Alone(), () -> {});
         try (log) {
             assertThatThrownBy(() -> log.propose(bytes("a"), PATIENCE)).isInstanceOf(ProposalOutcomeUnknown.class);
             assertThatThrownBy(() -> log.propose(bytes("b"), PATIENCE)).isInstanceOf(ProposalOutcomeUnknown.class)
                     .hasMessageContaining("the disk is gone");
         }
-        assertThatThrownBy(() -> ReplicatedLog.open(directory, SETTINGS, failing)).isInstanceOf(IOException.class)
+        assertThatThrownBy(() -> ReplicatedLog.open(directory, SETTINGS, failing, new Membership.Alone(), () -> {}))
+                .isInstanceOf(IOException.class)
                 .hasMessageContaining("the disk is gone");
         Recorder mended = new Recorder();
-        ReplicatedLog.open(directory, SETTINGS, mended).close();
+        ReplicatedLog.open(directory, SETTINGS, mended, new Membership.Alone(), () -> {}).close();
         assertThat(mended.applied).contains("a");
     }
 
@@ -197,7 +199,7 @@ class ReplicatedLogTest {
                 return !full.get();
             }
         };
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, applier)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, applier, new Membership.Alone(), () -> {})) {
             log.propose(bytes("a"), PATIENCE);
             log.durableUpTo(recorder.positions.getLast());
             log.propose(bytes("b"), PATIENCE);
@@ -214,7 +216,7 @@ class ReplicatedLogTest {
     @Test
     void aFlippedByteAtTheEndOfALogWhoseEntriesAreInTheFilesLosesNothing() throws Exception {
         Recorder recorder = new Recorder();
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             log.propose(bytes("one"), PATIENCE);
             log.propose(bytes("two"), PATIENCE);
             log.durableUpTo(recorder.positions.getLast());
@@ -222,12 +224,12 @@ class ReplicatedLogTest {
         flipLastByte();
         Recorder again = new Recorder();
         assertTimeoutPreemptively(PATIENCE, () -> {
-            try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, again)) {
+            try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, again, new Membership.Alone(), () -> {})) {
                 assertThat(text(log.propose(bytes("three"), PATIENCE))).isEqualTo("did three");
             }
         });
         Recorder third = new Recorder();
-        ReplicatedLog.open(directory, SETTINGS, third).close();
+        ReplicatedLog.open(directory, SETTINGS, third, new Membership.Alone(), () -> {}).close();
         assertThat(third.applied).containsExactly("three");
     }
 
@@ -236,12 +238,13 @@ class ReplicatedLogTest {
         writeThree();
         flipLastByte();
         Path consent = directory.resolve("give-up-damaged-entries");
-        assertThatThrownBy(() -> ReplicatedLog.open(directory, SETTINGS, new Recorder()))
+        assertThatThrownBy(
+                () -> ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(), () -> {}))
                 .isInstanceOf(IOException.class).hasMessageContainingAll("log_inprogress_0 at byte", "entries 3 to 3",
                         "answered in the last seconds", consent.toString());
         Files.createFile(consent);
         Recorder recorder = new Recorder();
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             assertThat(recorder.applied).containsExactly("one", "two");
             log.propose(bytes("four"), PATIENCE);
         }
@@ -270,7 +273,7 @@ class ReplicatedLogTest {
             channel.write(ByteBuffer.wrap(torn), end);
         }
         Recorder recorder = new Recorder();
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             assertThat(recorder.applied).containsExactly("one", "two", "three");
             log.propose(bytes("four"), PATIENCE);
         }
@@ -285,14 +288,16 @@ class ReplicatedLogTest {
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(new byte[]{'x'}), two);
         }
-        assertThatThrownBy(() -> ReplicatedLog.open(directory, SETTINGS, new Recorder()))
+        assertThatThrownBy(
+                () -> ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(), () -> {}))
                 .isInstanceOf(IOException.class).hasMessageContainingAll("damaged", "entries 2 to 3");
     }
 
     @Test
     void damageInAClosedSegmentIsRefused() throws Exception {
         byte[] large = new byte[200 << 10];
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, new Recorder())) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(),
+                () -> {})) {
             for (int i = 0; i < 12; i++) {
                 log.propose(large, PATIENCE);
             }
@@ -302,7 +307,8 @@ class ReplicatedLogTest {
         try (FileChannel channel = FileChannel.open(closed, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(new byte[]{1, 2, 3}), 100_000);
         }
-        assertThatThrownBy(() -> ReplicatedLog.open(directory, SETTINGS, new Recorder()))
+        assertThatThrownBy(
+                () -> ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(), () -> {}))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("damaged");
     }
@@ -310,32 +316,35 @@ class ReplicatedLogTest {
     @Test
     void aMissingLogIsRefusedOnceSomethingWasDurable() throws Exception {
         Recorder recorder = new Recorder();
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             log.propose(bytes("a"), PATIENCE);
             log.durableUpTo(recorder.positions.getLast());
         }
         for (Path segment : segments()) {
             Files.delete(segment);
         }
-        assertThatThrownBy(() -> ReplicatedLog.open(directory, SETTINGS, new Recorder()))
+        assertThatThrownBy(
+                () -> ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(), () -> {}))
                 .isInstanceOf(IOException.class).hasMessageContaining("is missing although");
     }
 
     @Test
     void aDamagedDurableFileIsRefused() throws Exception {
         Recorder recorder = new Recorder();
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder)) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             log.propose(bytes("a"), PATIENCE);
             log.durableUpTo(recorder.positions.getLast());
         }
         Path durable = directory.resolve("durable");
         Files.writeString(durable, Files.readString(durable).replace(" 1 ", " 1 9"));
-        assertThatThrownBy(() -> ReplicatedLog.open(directory, SETTINGS, new Recorder()))
+        assertThatThrownBy(
+                () -> ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(), () -> {}))
                 .isInstanceOf(IOException.class).hasMessageContaining("damaged");
     }
 
     private void writeThree() throws Exception {
-        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, new Recorder())) {
+        try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, new Recorder(), new Membership.Alone(),
+                () -> {})) {
             for (String operation : List.of("one", "two", "three")) {
                 log.propose(bytes(operation), PATIENCE);
             }
