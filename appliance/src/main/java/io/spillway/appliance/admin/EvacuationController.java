@@ -17,6 +17,7 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.EvacuationAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.target.Targets.Evacuation;
 import io.spillway.tiering.TierException;
@@ -51,7 +52,7 @@ public class EvacuationController {
     /** Begins to move everything in {@code target} to the target {@code to}; pauses that, or lets it go on. */
     @Post
     @Needs(Role.OPERATOR)
-    EvacuationAnswer set(@Body Wanted wanted) throws TierException, ObjectStoreException {
+    EvacuationAnswer set(@Body Wanted wanted) throws TierException, ObjectStoreException, JobRefusedException {
         if (wanted.target() == null || wanted.to() == null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "name the target to evacuate and the destination target");

@@ -1,7 +1,6 @@
 package io.spillway.appliance.admin;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -24,7 +23,6 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.job.JobOrder;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.UpkeepJobs;
 import io.spillway.membership.ClusterMembership;
@@ -50,12 +48,10 @@ class JobController {
 
     private JobAnswer job(String name) {
         ClusterNode own = nodes.cluster();
-        RegistryDirectory directory = own.registry();
-        Map<NodeId, Job.Progress> runs = new HashMap<>(Job.progress(directory, name));
+        Map<NodeId, Job.Progress> runs = Job.progress(own.registry(), name);
         // Of this node it is known to the second.
-        runs.put(nodes.self(),
-                own.upkeep().progress().get(name));
-        JobOrder order = JobOrder.of(directory.texts(), name);
+        runs.put(nodes.self(), own.upkeep().progress().get(name));
+        JobOrder order = own.upkeep().find(name).orElseThrow();
         return new JobAnswer(name, order.isPaused(), order.bytesPerSecond(), runs.entrySet().stream()
                 .filter(run -> !run.getValue().reason().isEmpty() && !own.conscience().isGone(run.getKey()))
                 .map(run -> new NodeRun(run.getKey().toString(), run.getValue().begun(),

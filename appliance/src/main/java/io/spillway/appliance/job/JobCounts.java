@@ -17,7 +17,7 @@ public final class JobCounts {
     private final List<JobSource> sources;
 
     JobCounts(List<JobSource> sources) {
-        // Their state is read from all buckets, which is too much for a scrape.
+        // The state of policy runs is read from all buckets, which is too much for a scrape.
         this.sources = sources.stream().filter(source -> !(source instanceof PolicyRunSource)).toList();
     }
 

@@ -237,7 +237,7 @@ public final class ClusterNode implements AutoCloseable {
         closing.opened(upkeep).start();
         closing.opened(sweeper);
         closing.opened(repair);
-        closing.opened(verification);
+
         salvages = closing.opened(new Salvages(directory, local, configuration.directory().resolveSibling("salvage")));
     }
 
@@ -276,22 +276,13 @@ public final class ClusterNode implements AutoCloseable {
         };
     }
 
-    /** Defines a task that runs on the leader only. */
     private PeriodicTask onLeader(String name, Duration interval, PeriodicTask.Work work) {
-        return PeriodicTask.diskBound(name, interval, () -> {
-            if (directory.leads()) {
-                work.run();
-            }
-        });
+        return PeriodicTask.diskBound(name, interval, work.onlyIf(directory::leads));
     }
 
     /** Defines a task that each leader of a group runs for its own buckets. */
     private PeriodicTask onGroupLeaders(String name, Duration interval, PeriodicTask.Work work) {
-        return PeriodicTask.diskBound(name, interval, () -> {
-            if (directory.leadsAny()) {
-                work.run();
-            }
-        });
+        return PeriodicTask.diskBound(name, interval, work.onlyIf(directory::leadsAny));
     }
 
     /** The tasks may overlap: only the sweep walks the volumes, and it must not delay the rest. */

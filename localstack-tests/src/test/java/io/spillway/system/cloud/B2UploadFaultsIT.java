@@ -127,7 +127,8 @@ final class B2UploadFaultsIT extends B2FaultScenario {
     void aCapThatIsReachedRefusesWithTheReason(String call) throws Exception {
         simulator.addFault(B2Fault.on(call).answers(403, "storage_cap_exceeded"));
         assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(this::putSmall)
-                .satisfies(refused -> assertThat(refused.getMessage()).contains("storage_cap_exceeded", "Caps & Alerts"));
+                .satisfies(
+                        refused -> assertThat(refused.getMessage()).contains("storage_cap_exceeded", "Caps & Alerts"));
         assertThat(actions()).isEmpty();
     }
 

@@ -95,13 +95,15 @@ public final class TieringEngine implements AutoCloseable {
         Duration interval = settings.interval();
         tasks = List.of(whenWoken("tiering", this::round, this::restUntilWoken),
                 whenWoken("tiering-watch", () -> {
-                    onRoot(parts.brakes()::look).run();
-                    onRoot(parts.auditor()::tellFindings).run();
+                    if (isOurTurn()) {
+                        parts.brakes().look();
+                        parts.auditor().tellFindings();
+                    }
                     parts.watch().look();
                 }, () -> parts.watch().rest(transitions::standStill)),
 
                 PeriodicTask.diskBound("tiering-garbage", interval, onLeader(this::beginToCollect)),
-                PeriodicTask.of("tiering-restores", interval, onLeader(onRoot(this::checkRestores))),
+                PeriodicTask.of("tiering-restores", interval, onLeader(this::checkRestores).onlyIf(this::isOurTurn)),
                 PeriodicTask.of("tiering-groups", Duration.ofSeconds(1), engines::coordinate),
                 PeriodicTask.of("tiering-copies", interval, onLeader(parts.copies()::lookAgain)),
                 PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.EVERY, this::backUpMovedChunks),
@@ -402,14 +404,6 @@ public final class TieringEngine implements AutoCloseable {
                 await.run();
             }
         });
-    }
-
-    private PeriodicTask.Work onRoot(PeriodicTask.Work work) {
-        return () -> {
-            if (isOurTurn()) {
-                work.run();
-            }
-        };
     }
 
     private PeriodicTask.Work onLeader(PeriodicTask.Work work) {

@@ -1,10 +1,10 @@
 package io.spillway.cloud.directory;
 
-import io.spillway.cloud.api.Listing;
 import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cloud.api.CloudReader.UploadListing;
+import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 
 /** Cuts a whole list of uploads to a page. */

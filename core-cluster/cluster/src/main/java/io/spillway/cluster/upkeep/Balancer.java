@@ -67,11 +67,6 @@ public final class Balancer {
         job.limitByDefault(DEFAULT_RATE);
     }
 
-    /** How far the run is, or how the last one ended. */
-    public Job.Progress progress() {
-        return job.state();
-    }
-
     /** Does nothing while a node is unreachable. */
     public synchronized void runIfDue() throws InterruptedException {
         Instant begun = planner.clock().instant();
@@ -82,9 +77,9 @@ public final class Balancer {
         state = conscience.state();
         Round round = new Round();
         next = begun.plus(Duration.between(begun, planner.clock().instant()).multipliedBy(100));
-        if (!round.sources().isEmpty() || (progress().ended().isEmpty() && !progress().reason().isEmpty())) {
+        if (!round.sources().isEmpty() || (job.state().ended().isEmpty() && !job.state().reason().isEmpty())) {
             boolean ended = job.run("uneven", round);
-            next = ended && progress().count(BYTES) == 0 ? planner.clock().instant().plus(STUCK_PAUSE) : Instant.MIN;
+            next = ended && job.state().count(BYTES) == 0 ? planner.clock().instant().plus(STUCK_PAUSE) : Instant.MIN;
         }
     }
 

@@ -59,10 +59,6 @@ public final class EncryptionJob {
         job.limitByDefault(DEFAULT_RATE);
     }
 
-    public Job.Progress progress() {
-        return job.state();
-    }
-
     /** Runs after each start of the node, and then daily. */
     public synchronized void runIfDue() throws InterruptedException {
         if (!clock.instant().isBefore(next) && directory.leads()

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * Reads every chunk file of this node again and again, and compares it with what the directory knows. One that is damaged, unreadable or missing is
  * replaced from another copy. Without one, the object is told as damaged.
  */
-public final class Verification implements AutoCloseable {
+public final class Verification {
     /** Its name for operators. */
     public static final String NAME = "verify";
     /** In {@link Job.Progress#counts}: chunk files that were read, and their bytes. */
@@ -331,9 +331,4 @@ public final class Verification implements AutoCloseable {
         }
     }
 
-    /** Ends a run that was started outside {@link UpkeepJobs}. */
-    @Override
-    public void close() {
-        job.close();
-    }
 }

@@ -57,19 +57,13 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
     }
 
     /** Begins, pauses or continues an evacuation. */
-    public Evacuations.Look set(String target, Evacuation order) throws TierException, ObjectStoreException {
+    public Evacuations.Look set(String target, Evacuation order)
+            throws TierException, ObjectStoreException, JobRefusedException {
         Optional<Progress> open = find(target).filter(job -> !job.state.isOver() && job.to.equals(order.to()));
         Evacuations.Look look = evacuations.set(target, order);
-        synchronized (this) {
-            var job = open.orElse(new Progress(target, order.to(), JobState.RUNNING, host().clock().instant(), 0, 0,
-                    Optional.empty()));
-            try {
-                var _ = add(job.in(order.paused() ? JobState.PAUSED : JobState.RUNNING).counted(look),
-                        Integer.MAX_VALUE);
-            } catch (JobRefusedException e) {
-                throw new TierException(String.valueOf(e.getMessage()), e);
-            }
-        }
+        Progress job = open.orElse(
+                new Progress(target, order.to(), JobState.RUNNING, host().clock().instant(), 0, 0, Optional.empty()));
+        var _ = add(job.in(order.paused() ? JobState.PAUSED : JobState.RUNNING).counted(look), Integer.MAX_VALUE);
         return look;
     }
 

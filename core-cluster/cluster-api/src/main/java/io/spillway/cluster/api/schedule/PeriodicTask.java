@@ -7,6 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +39,14 @@ public final class PeriodicTask implements AutoCloseable {
     @FunctionalInterface
     public interface Work {
         void run() throws Exception;
+
+        default Work onlyIf(BooleanSupplier condition) {
+            return () -> {
+                if (condition.getAsBoolean()) {
+                    run();
+                }
+            };
+        }
     }
 
     private PeriodicTask(String name, Duration interval, Work work, Executor threads) {
