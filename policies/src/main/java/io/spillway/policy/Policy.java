@@ -27,19 +27,25 @@ import io.spillway.policy.scope.Scope;
  * @param budget for the moves out
  * @param minStay how long an object stays here at least, after it was written or a rule brought it back; its rules say so too
  * @param brake the percentage of a bucket that may expire within 24 hours before a person is asked
- * @param rules in the order of the file, at least one
+ * @param rules in the order of the file; at least one, unless it protects
  */
 public record Policy(String name, Scope applies, Optional<String> replicate, boolean strict, Schedule run,
         Window window,
-        Budget budget, Duration minStay, int brake, List<Rule> rules) {
+        Budget budget, Duration minStay, int brake, Protection protect, List<Rule> rules) {
     /** Far more than goes on a usual day, and far less than a mistake takes. */
     public static final int BRAKE = 10;
 
     public Policy {
         rules = List.copyOf(rules);
-        if (rules.isEmpty()) {
+        if (rules.isEmpty() && !protect.isOn()) {
             throw new IllegalArgumentException("policy \"" + name + "\" has no rule");
         }
+    }
+
+    /** A policy without protection. */
+    public Policy(String name, Scope applies, Optional<String> replicate, boolean strict, Schedule run, Window window,
+            Budget budget, Duration minStay, int brake, List<Rule> rules) {
+        this(name, applies, replicate, strict, run, window, budget, minStay, brake, Protection.NONE, rules);
     }
 
     /** A policy that leaves every object of its containers where it is; a site that gets them goes on to get them. */
@@ -56,7 +62,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
                         rule.pressure())
                 : rule).toList();
         return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers()), replicate, strict,
-                run, window, budget, minStay, brake, moved);
+                run, window, budget, minStay, brake, protect.qualified(prefix), moved);
     }
 
     /** The policy while the rules of these names make room. */
@@ -77,7 +83,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         // Asked for each object, and hardly any policy makes room.
         return changed.equals(rules)
                 ? this
-                : new Policy(name, applies, replicate, strict, run, window, budget, minStay, brake, changed);
+                : new Policy(name, applies, replicate, strict, run, window, budget, minStay, brake, protect, changed);
     }
 
     /** Whether every rule but the holds is false: then the policy leaves the object alone, held or not. */

@@ -165,7 +165,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
         return Optional.empty();
     }
 
-    private boolean isKnown(Yaml.Scalar target) {
+    boolean isKnown(Yaml.Scalar target) {
         if (target.text().contains("+")) {
             problems.add(target.at(), "\"" + target.text() + "\" is no target",
                     "for copies in two targets write \"tier: [" + target.text().replace("+", ", ") + "]\"");
@@ -179,7 +179,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
         return false;
     }
 
-    private Optional<Duration> keepLocal(Yaml node) {
+    Optional<Duration> keepLocal(Yaml node) {
         return Fields.of("\"keep\"", node, Set.of("local"), Set.of(), problems).flatMap(
                 keep -> keep.requiredText("local", DurationText.REMEDY))
                 .flatMap(written -> TimesReader.duration(written, problems));

@@ -1,15 +1,8 @@
 package io.spillway.policy.check;
 
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.regex.Pattern;
-
 import io.spillway.policy.Budget;
 import io.spillway.policy.Policy;
+import io.spillway.policy.Protection;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.Schedule;
@@ -24,13 +17,20 @@ import io.spillway.policy.yaml.Problems;
 import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.YamlReader;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
 
 /** Checks the text of policies. Safe for many threads; making one costs some tens of milliseconds, so keep it. */
 public final class PolicyChecker {
     /** The account that every node has from its beginning. */
     private static final String DEFAULT_ACCOUNT = "default";
     private static final Set<String> KEYS = Set.of("apiVersion", "policy", "applies", "zone", "run", "window",
-            "budget", "minStay", "brake", "replicate", "order", "rules");
+            "budget", "minStay", "brake", "replicate", "order", "protect", "rules");
     private static final Set<String> LATER = Set.of("priority", "timeline", "expire");
     /** Each is compared with each one of every other policy. */
     private static final int MOST_CONTAINERS = 100;
@@ -83,8 +83,9 @@ public final class PolicyChecker {
             Optional<Set<String>> knownStoragePolicies, TargetPrices prices) {
         Problems problems = new Problems();
         try {
-            Optional<Policy> policy = read(YamlReader.read(text), new RulesReader(language, new ActionReader(
-                    knownTargets, knownStoragePolicies, problems), prices, problems), problems);
+            var actions = new ActionReader(knownTargets, knownStoragePolicies, problems);
+            Optional<Policy> policy = read(YamlReader.read(text), new RulesReader(language, actions, prices, problems),
+                    new ProtectionReader(actions, problems), problems);
             if (policy.isPresent() && problems.isEmpty()) {
                 return new CheckResult.Accepted(policy.get());
             }
@@ -132,7 +133,7 @@ public final class PolicyChecker {
         }
     }
 
-    private Optional<Policy> read(Yaml root, RulesReader reader, Problems problems) {
+    private Optional<Policy> read(Yaml root, RulesReader reader, ProtectionReader protection, Problems problems) {
         return Fields.of("a policy", root, KEYS, LATER, problems).flatMap(fields -> {
             fields.requireVersion();
             Optional<String> name = name(fields, problems);
@@ -146,7 +147,10 @@ public final class PolicyChecker {
             int brake = brake(fields, problems);
             Optional<String> replicate = site(fields, problems);
             boolean strict = strict(fields, problems).isPresent();
-            List<Rule> rules = fields.requiredList("rules", RulesReader.example()).map(reader::read).orElse(List.of());
+            Protection protect = protection.read(fields);
+            List<Rule> rules = fields.has("protect") && !fields.has("rules")
+                    ? List.of()
+                    : fields.requiredList("rules", RulesReader.example()).map(reader::read).orElse(List.of());
             rules.stream().filter(rule -> rule.pressure() == null && !Satisfiability.isNever(rule.when())
                     && Satisfiability.isNever(rule.after(minStay).when()))
                     .findFirst().ifPresent(rule -> problems.add(fields.at("minStay"), "with this \"minStay\", rule \""
@@ -157,12 +161,10 @@ public final class PolicyChecker {
                             + "\" contradicts \"requires: { site: " + site
                             + " }\": a site that gets the changes of a bucket deletes what is deleted here",
                             "leave \"replicate\" out; site " + site + " then keeps what it has"));
-            return name.isEmpty() || applies.isEmpty() || rules.isEmpty()
-                    ? Optional.empty()
+            return name.isEmpty() || applies.isEmpty() || (rules.isEmpty() && !protect.isOn()) ? Optional.empty()
                     : Optional
                             .of(new Policy(name.get(), applies.get(), replicate, strict, run, window, budget, minStay,
-                                    brake,
-                                    rules.stream().map(
+                                    brake, protect, rules.stream().map(
                                             rule -> rule.after(minStay)).toList()));
         });
     }

@@ -1,0 +1,28 @@
+package io.spillway.policy;
+
+import io.spillway.policy.scope.QualifiedName;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What a policy's {@code protect} line asks for.
+ *
+ * @param target to which every write is copied while its local copy stays
+ * @param every the time between two rounds of copies
+ * @param history for how long overwritten and deleted versions are kept; zero if only {@code target} is set
+ * @param keepLocal for how long those versions stay on the volumes once the target has them
+ * @param lock whether data and backups are locked in the target for the time of the history
+ */
+public record Protection(Optional<String> target, Duration every, Duration history, Duration keepLocal, boolean lock) {
+    public static final Duration MIN_EVERY = Duration.ofSeconds(10);
+    public static final Protection NONE = new Protection(Optional.empty(), Duration.ofMinutes(1), Duration.ZERO,
+            Duration.ofDays(1), false);
+
+    public boolean isOn() {
+        return target.isPresent() || history.isPositive();
+    }
+
+    Protection qualified(String prefix) {
+        return new Protection(target.map(name -> QualifiedName.of(prefix, name)), every, history, keepLocal, lock);
+    }
+}

@@ -1,0 +1,62 @@
+package io.spillway.policy.check;
+
+import io.spillway.policy.DurationText;
+import io.spillway.policy.Protection;
+import io.spillway.policy.yaml.Fields;
+import io.spillway.policy.yaml.Problems;
+import io.spillway.policy.yaml.Yaml;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads a policy's {@code protect}. */
+record ProtectionReader(ActionReader actions, Problems problems) {
+    private static final String REMEDY = "write \"protect: { target: NAME, every: 60s, history: 7d }\";"
+            + " \"target\" or \"history\" alone is enough";
+    private static final Duration MAX_EVERY = Duration.ofDays(1);
+    /** A shorter history would end before anyone could use it. */
+    private static final Duration MIN_HISTORY = Duration.ofMinutes(10);
+
+    Protection read(Fields policy) {
+        return policy.optional("protect").flatMap(node -> Fields.of("\"protect\"", node,
+                Set.of("target", "every", "history", "keep", "lock"), Set.of(), problems)).map(this::protection)
+                .orElse(Protection.NONE);
+    }
+
+    private Protection protection(Fields fields) {
+        if (!fields.has("target") && !fields.has("history")) {
+            problems.add(fields.at(), "\"protect\" has neither \"target\" nor \"history\"", REMEDY);
+        }
+        for (String key : List.of("every", "keep", "lock")) {
+            if (fields.has(key) && !fields.has("target")) {
+                problems.add(fields.at(key), "\"" + key + "\" is used without \"target\"", REMEDY);
+            } else if (fields.has(key) && !key.equals("every") && !fields.has("history")) {
+                problems.add(fields.at(key), "\"" + key + "\" is used without \"history\"", REMEDY);
+            }
+        }
+        Protection usual = Protection.NONE;
+        return new Protection(fields.optionalText("target", REMEDY).filter(actions::isKnown).map(Yaml.Scalar::text),
+                duration(fields, "every", Protection.MIN_EVERY, MAX_EVERY).orElse(usual.every()),
+                duration(fields, "history", MIN_HISTORY, Duration.ofDays(3650)).orElse(usual.history()),
+                fields.optional("keep").flatMap(actions::keepLocal).orElse(usual.keepLocal()), lock(fields));
+    }
+
+    private Optional<Duration> duration(Fields fields, String key, Duration least, Duration most) {
+        Optional<Duration> read = fields.optionalText(key, DurationText.REMEDY)
+                .flatMap(written -> TimesReader.duration(written, problems));
+        read.filter(time -> time.compareTo(least) < 0 || time.compareTo(most) > 0)
+                .ifPresent(time -> problems.add(fields.at(key), "\"" + key + "\" is " + DurationText.written(time),
+                        "write from " + DurationText.written(least) + " to " + DurationText.written(most)));
+        return read;
+    }
+
+    private boolean lock(Fields fields) {
+        String remedy = "write \"lock: true\", or leave it out";
+        Optional<Yaml.Scalar> written = fields.optionalText("lock", remedy);
+        written.filter(value -> !List.of("true", "false").contains(value.text().toLowerCase(Locale.ROOT)))
+                .ifPresent(value -> problems.add(value.at(), "\"" + value.text() + "\" is neither true nor false", remedy));
+        return written.filter(value -> value.text().equalsIgnoreCase("true")).isPresent();
+    }
+}
