@@ -351,7 +351,9 @@ public final class ChangeReceiver {
         remove(accounts, problems, kept);
         for (ContainerEntry container : accounts.containers()) {
             String name = container.name().value();
-            if (directory.findContainer(container.ref()).isEmpty()) {
+            // A rollback may have brought a deleted bucket back.
+            if (directory.findContainer(container.ref()).filter(known -> known.state() != ContainerEntry.State.DRAINING
+                    || !directory.levels().current().isAtLeast(FormatLevel.V25)).isEmpty()) {
                 problem(directory.adoptContainer(container)).ifPresent(problem -> problems.put(name,
                         kept.contains(name)
                                 ? "the other site keeps the copy of a deleted bucket of this name; to have this one"

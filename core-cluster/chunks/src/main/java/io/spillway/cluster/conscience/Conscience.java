@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -497,4 +498,12 @@ public final class Conscience {
 
     /** How fit a node is. Its volumes are no better. */
     public record NodeScore(NodeId node, NodeFacts facts, int writing, int reading, boolean isSilent, String why) {}
+
+    /** The volumes that were abandoned, or did not come with a restore. */
+    public Set<VolumeId> lostVolumes() {
+        return Stream
+                .concat(lost.stream(), marks.entrySet().stream().filter(mark -> mark.getValue() instanceof Mark.Lost)
+                        .map(mark -> new VolumeId(UUID.fromString(mark.getKey()))))
+                .filter(this::isLost).collect(Collectors.toSet());
+    }
 }

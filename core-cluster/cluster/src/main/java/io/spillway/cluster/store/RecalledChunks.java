@@ -7,10 +7,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.RemoteChunks;
+import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -96,10 +100,26 @@ public final class RecalledChunks implements LocalChunks {
 
     @Override
     public boolean isLost(ContainerRef container, Generation generation) throws ObjectStoreException {
+        return any(container, generation, node.conscience()::isLost);
+    }
+
+    @Override
+    public boolean lacks(ContainerRef container, Generation generation) throws ObjectStoreException {
+        return any(container, generation,
+                location -> location instanceof Location.Both both && node.conscience().isLost(both.near()));
+    }
+
+    @Override
+    public Set<VolumeId> lostVolumes() {
+        return node.conscience().lostVolumes();
+    }
+
+    private boolean any(ContainerRef container, Generation generation, Predicate<Location> test)
+            throws ObjectStoreException {
         long offset = 0;
         while (offset < generation.length()) {
             List<Metachunk> page = directory.metachunks(container, generation.version(), offset, PAGE);
-            if (page.isEmpty() || page.stream().map(Metachunk::location).anyMatch(node.conscience()::isLost)) {
+            if (page.isEmpty() || page.stream().map(Metachunk::location).anyMatch(test)) {
                 return !page.isEmpty();
             }
             offset = page.getLast().offset() + page.getLast().length();

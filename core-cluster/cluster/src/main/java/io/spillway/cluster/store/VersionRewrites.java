@@ -5,13 +5,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
@@ -82,6 +85,29 @@ public final class VersionRewrites {
                     new ObjectCommand.EncryptObject(commit(write, version, encrypted, WriteCondition.ALWAYS),
                             plain.version()),
                     Subject.of(container.name(), head.key(), new WriteCondition.IfMatch(head.etag())));
+        }
+    }
+
+    /** Writes a version's stored bytes again as the current version of its key, with the bucket's default retention. */
+    public void copyOnTop(ContainerRef bucket, ObjectKey key, VersionId source) throws ObjectStoreException {
+        RequestContext context = new RequestContext(new RequestContext.Principal.SystemPrincipal("rollback"),
+                "rollback",
+                node.clock().instant().plus(Duration.ofDays(1)));
+        ContainerEntry container = node.directory().findContainer(bucket).orElseThrow(VersionRewrites::changed);
+        ObjectVersion old = node.directory().exact(bucket, key, source).orElseThrow(VersionRewrites::changed);
+        ObjectHead was = old.head();
+        var head = new ObjectHead(key, was.size(), was.etag(), was.attributes(), was.tags(), was.checksums(),
+                was.storagePolicy(), was.partSizes(), ObjectLock.NONE);
+        VersionId version = node.newVersion();
+        try (ObjectContent content = StoredContent.open(node, bucket, old.stat(container.name()))
+                .orElseThrow(VersionRewrites::changed);
+                PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), key)) {
+            BodyWriter.Body _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.size()),
+                    order(container.name(), head, version, Optional.empty()), write);
+            Outcome.Applied _ = write.commit(Origin.Way.COPY,
+                    new ObjectCommand.ImportObject(commit(write, version, head, WriteCondition.ALWAYS),
+                            node.clock().instant()),
+                    Subject.of(container.name(), key, WriteCondition.ALWAYS));
         }
     }
 

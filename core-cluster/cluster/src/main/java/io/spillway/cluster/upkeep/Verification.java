@@ -18,6 +18,8 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.BlockChecksums;
@@ -65,6 +67,7 @@ public final class Verification {
     final Job job;
     /** Two replacements in one metachunk would conflict. */
     private final Object replacing = new Object();
+    private volatile Refetch refetch = (_, _, _) -> {};
 
     /** @param every within this time, each file is read once */
     public Verification(ChunkDirectory directory, Conscience conscience, Repair repair, NodeId self, Duration every,
@@ -297,8 +300,30 @@ public final class Verification {
                                     + " The next run of verify tries again"
                             : "has lost %d bytes on volume %s, and there is no other copy; put the object again, or delete it")
                             .formatted(copies.length(), copy.volume()));
+                } else {
+                    refetch(container, copies.owner());
                 }
             }
+        }
+    }
+
+    /** Names what replaces a version's local bytes from its copy in a target. */
+    public void refetchBy(Refetch from) {
+        refetch = from;
+    }
+
+    public interface Refetch {
+        void request(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
+    }
+
+    private void refetch(ContainerRef container, String owner) {
+        try {
+            Optional<ObjectKey> key = directory.keyOf(container, owner);
+            if (key.isPresent()) {
+                refetch.request(container, key.get(), new VersionId(owner));
+            }
+        } catch (ObjectStoreException e) {
+            LOG.warn("a damaged chunk is served from its target until the next scrub replaces it: {}", e.getMessage());
         }
     }
 

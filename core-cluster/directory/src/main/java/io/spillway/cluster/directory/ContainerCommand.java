@@ -6,7 +6,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 
 /** A mutation of one container's file, and of its row in the group's work index; of nothing else. */
 public sealed interface ContainerCommand extends Command
-        permits ObjectCommand, FileCommand, TieringCommand, StreamCommand, UpkeepCommand {
+        permits ObjectCommand, FileCommand, TieringCommand, StreamCommand, UpkeepCommand, HistoryCommand {
     ContainerRef container();
 
     /**

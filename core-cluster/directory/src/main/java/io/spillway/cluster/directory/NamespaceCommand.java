@@ -9,6 +9,7 @@ import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.MissedEvent;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Namespace;
@@ -168,6 +169,14 @@ public sealed interface NamespaceCommand extends Command {
 
     /** Lists a container that another site has, under its reference. Answers {@link Outcome.Created}. */
     record AdoptContainer(ContainerEntry container) implements NamespaceCommand {}
+
+    /** Gives a draining container its name back; it is then created like a new one. Answers {@link Outcome.Created}. */
+    record ReclaimName(ContainerRef container, boolean following) implements NamespaceCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V25;
+        }
+    }
 
     /** Keeps what a webhook has missed, and forgets the oldest. */
     record NoteMissed(String webhook, MissedEvent event) implements NamespaceCommand {}

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -62,6 +63,15 @@ public sealed interface Outcome {
             versions = List.copyOf(versions);
         }
     }
+
+    record RolledBack(List<History.Step> steps) implements Applied {
+        public RolledBack {
+            steps = List.copyOf(steps);
+        }
+    }
+
+    /** A file that was to be created exists, and is closed. */
+    record Closed() implements Applied {}
 
     /** Notes whose bytes nobody else needs. */
     record LastShares(List<Long> notes) implements Applied {

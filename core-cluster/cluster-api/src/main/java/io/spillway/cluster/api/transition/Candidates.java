@@ -165,7 +165,17 @@ public interface Candidates {
      */
     record Candidate(Generation generation, Instant created, Optional<Instant> lastRead, Optional<String> target,
             boolean local, boolean intended, Optional<Instant> stays, Tags tags, Optional<Instant> touched,
-            Instant lockedUntil, Optional<StoragePolicyName> storagePolicy, Map<String, String> metadata) {}
+            Instant lockedUntil, Optional<StoragePolicyName> storagePolicy, Map<String, String> metadata) {
+        /** Whether it is on the volumes, with a copy in a target that only protects it. */
+        public boolean hasCopy() {
+            return local && !intended && target.isPresent();
+        }
+
+        /** The target to which it has been moved; empty if that holds a protecting copy. */
+        public Optional<String> tieredTo() {
+            return target.filter(_ -> !hasCopy());
+        }
+    }
 
     /** A part of a container's versions, page by page; an empty page is the end. */
     interface Outlines {

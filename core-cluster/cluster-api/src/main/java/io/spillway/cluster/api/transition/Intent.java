@@ -32,7 +32,20 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
         record ByRule(String policy, long policyVersion, String rule, Instant instant) implements Cause {}
 
         /** A person asked for it on the command line or the administration API. */
-        record ByRequest(String requestId, Instant instant) implements Cause {}
+        record ByRequest(String requestId, Instant instant) implements Cause {
+            /** Copies new writes of a protected bucket. */
+            public static final String PROTECT = "protect";
+            /** Copies what a bucket held before it was protected. */
+            public static final String FIRST_COPY = "first copy";
+            /** Releases the local bytes of versions that were set aside. */
+            public static final String HISTORY = "history";
+            /** Replaces lost or damaged local bytes from their remote copy, which stays. */
+            public static final String REFETCH = "refetch";
+        }
+
+        default boolean names(String request) {
+            return this instanceof ByRequest(String id, var _) && id.equals(request);
+        }
     }
 
     /** Where an intent takes its object version. */
@@ -47,6 +60,18 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
          */
         record Tier(String target, String fingerprint, String storageClass, Duration keepLocal,
                 Optional<String> from) implements Movement {
+            /** In place of {@code keepLocal}: the local bytes stay, and the commit ends the intent. From format level 25 on. */
+            private static final Duration FOR_GOOD = Duration.ofDays(365_000);
+
+            /** A copy that protects a version. */
+            public static Tier copy(String target, String fingerprint, String storageClass) {
+                return new Tier(target, fingerprint, storageClass, FOR_GOOD);
+            }
+
+            public boolean copies() {
+                return keepLocal.equals(FOR_GOOD);
+            }
+
             /** From local volumes. */
             public Tier(String target, String fingerprint, String storageClass, Duration keepLocal) {
                 this(target, fingerprint, storageClass, keepLocal, Optional.empty());

@@ -3,9 +3,11 @@ package io.spillway.cluster.api.transition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -33,6 +35,12 @@ public interface LocalChunks {
      * directory, and reads no chunk.
      */
     boolean isLost(ContainerRef container, Generation generation) throws ObjectStoreException;
+
+    /** Whether some of the version's local bytes were on volumes that are lost, while a target has them. It reads no chunk. */
+    boolean lacks(ContainerRef container, Generation generation) throws ObjectStoreException;
+
+    /** The volumes that were abandoned, or did not come with a restore. */
+    Set<VolumeId> lostVolumes();
 
     /**
      * Begins a local write for the chunks of this version, durably, so that what a crash leaves of it is swept as any

@@ -186,7 +186,10 @@ public sealed interface TransitionState {
 
     record Recalled() implements TransitionState {}
 
-    record Abandoned(String reason) implements TransitionState {}
+    record Abandoned(String reason) implements TransitionState {
+        /** The one reason for which a protected bucket keeps the committed copy: nothing is wrong with it. */
+        public static final String RECALLED = "recalled by request";
+    }
 
     /**
      * Where one metachunk stands in the remote object.

@@ -13,6 +13,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.FileCommand;
+import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.Outcome;
@@ -81,6 +82,18 @@ final class TypeNames {
             Map.entry(TieringCommand.NoteProofs.class, "proofs"),
             Map.entry(TieringCommand.ExpireVersions.class, "expire"),
             Map.entry(TieringCommand.BringBack.class, "bring-back"),
+            Map.entry(HistoryCommand.ConfigureProtection.class, "configure-protection"),
+            Map.entry(HistoryCommand.RollBack.class, "roll-back"),
+            Map.entry(HistoryCommand.PurgeHistory.class, "purge-history"),
+            Map.entry(HistoryCommand.ReopenFile.class, "reopen-file"),
+            Map.entry(HistoryCommand.SeedProtection.class, "seed-protection"),
+            Map.entry(HistoryCommand.MarkUnprotected.class, "mark-unprotected"),
+            Map.entry(HistoryCommand.PublishRecoveryPoint.class, "recovery-point"),
+            Map.entry(HistoryCommand.NoteReleased.class, "history-released"),
+            Map.entry(HistoryCommand.DropCopies.class, "drop-copies"),
+            Map.entry(NamespaceCommand.ReclaimName.class, "reclaim-name"),
+            Map.entry(Outcome.RolledBack.class, "rolled-back"),
+            Map.entry(Outcome.Closed.class, "closed"),
             Map.entry(TieringCommand.RemoveExpired.class, "remove-expired"),
             Map.entry(StreamCommand.DropLeftBehind.class, "drop-left-behind"),
             Map.entry(TieringCommand.DropExpired.class, "drop-expired"),

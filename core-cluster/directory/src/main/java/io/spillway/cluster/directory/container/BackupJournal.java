@@ -1,6 +1,8 @@
 package io.spillway.cluster.directory.container;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Outcome;
@@ -26,6 +28,19 @@ final class BackupJournal {
 
     /** The table name in the last entry of a journal whose triggers are gone. */
     private static final String STOPPED = "-";
+
+    /** Stops a journal of level 24, whose triggers know no later table. */
+    static final List<String> STOP = Stream.concat(
+            Stream.of("attributes", "body", "brake", "carried", "cohort", "divergent", "epoch", "expired", "expiry",
+                    "file_time", "fill", "follower", "former", "garbage", "handoff", "intent", "late", "lifecycle",
+                    "metachunk", "notification", "pack", "part", "proof", "renamed", "review", "setting", "stream",
+                    "tag",
+                    "upload", "version", "write")
+                    .flatMap(table -> Stream.of("insert", "delete", "update", "rekey")
+                            .map(event -> "DROP TRIGGER IF EXISTS journal_" + table + "_" + event)),
+            Stream.of("INSERT INTO journal SELECT NULL, log_time, '" + STOPPED
+                    + "', 0, 0, 0 FROM container WHERE EXISTS (SELECT 1 FROM journal)"))
+            .toList();
 
     private BackupJournal() {}
 

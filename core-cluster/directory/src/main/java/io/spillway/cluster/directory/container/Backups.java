@@ -6,6 +6,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand.RecordBackup;
@@ -13,6 +14,8 @@ import io.spillway.cluster.directory.command.Cbor;
 
 /** The backups that the header knows of: the newest in each target. Whoever replaces one removes it from its target. */
 final class Backups {
+    private static final int PAGE = 500;
+
     private Backups() {}
 
     /**
@@ -71,9 +74,20 @@ final class Backups {
     }
 
     /** The container goes: nobody will replace its backups any more. */
-    static void leave(Transaction tx, long due) {
+    static void leave(Transaction tx, long grace) {
+        long due = Math.max(grace, tx.now() + ProtectionRow.of(tx).keepAt(tx.passed()));
         of(tx.header()).forEach(each -> GarbageTable.noteAlone(tx, each.object(), due));
         tx.header().backup = null;
+    }
+
+    /** The container is in use again, and the notes of {@link #leave} would remove its next backups too. */
+    static void stay(Transaction tx) {
+        for (List<GarbageNote> page = GarbageTable.all(tx.file(), 0, PAGE); !page.isEmpty(); page = GarbageTable
+                .all(tx.file(), page.getLast().id(), PAGE)) {
+            page.stream().filter(note -> note instanceof GarbageNote.RemoteBytes bytes
+                    && bytes.remote().key().contains("/backups/" + tx.header().ref + "/"))
+                    .forEach(note -> GarbageTable.forget(tx, note.id()));
+        }
     }
 
     static List<ContainerBackups.Recorded> recorded(Header header) {

@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.FileCommand;
+import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
@@ -43,7 +45,17 @@ final class ContainerApplier {
             };
         }
         return switch (command) {
-            case FileCommand.CreateFile _ -> new Outcome.Done();
+            case FileCommand.CreateFile _ -> tx.header().state == Header.State.CLOSED
+                    && tx.header().level.isAtLeast(FormatLevel.V25) ? new Outcome.Closed() : new Outcome.Done();
+            case HistoryCommand.ReopenFile reopen -> reopen(tx, reopen);
+            case HistoryCommand.ConfigureProtection configure -> ProtectionRow.configure(tx, configure);
+            case HistoryCommand.RollBack back -> Rollbacks.apply(tx, back);
+            case HistoryCommand.PurgeHistory purge -> HistoryBatches.purge(tx, purge);
+            case HistoryCommand.SeedProtection _ -> UnprotectedTable.seed(tx);
+            case HistoryCommand.MarkUnprotected mark -> UnprotectedTable.mark(tx, mark);
+            case HistoryCommand.PublishRecoveryPoint publish -> ProtectionRow.publish(tx, publish);
+            case HistoryCommand.NoteReleased(_, long batch) -> HistoryBatches.released(tx, batch);
+            case HistoryCommand.DropCopies drop -> UnprotectedTable.dropCopies(tx, drop);
             case FileCommand.Handoff _ -> throw new IllegalStateException("HandoffState applies this command");
             case FileCommand.CloseFile close -> close(tx, close);
             case FileCommand.DropFile _ -> drop(tx);
@@ -165,6 +177,8 @@ final class ContainerApplier {
     private static boolean isWrite(ContainerCommand command) {
         return switch (command) {
             case StreamCommand.ApplyDivergent _,ObjectCommand.MoveObject _ -> true;
+            case HistoryCommand.ReopenFile _,HistoryCommand.PurgeHistory _ -> false;
+            case HistoryCommand _ -> true;
             case StreamCommand.SettleDivergent _,UpkeepCommand.TrimOperations _,FileCommand.Handoff _ ->
                 false;
             case ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,ObjectCommand.CommitObject _,ObjectCommand.DeleteObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.UpdateAttributes _,FileCommand.TagContainer _,FileCommand.SetVersioning _,FileCommand.SetNotifications _,FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,ObjectCommand.AbortUpload _,TieringCommand.NoteReads _,TieringCommand.Stay _,TieringCommand.ChangeStoragePolicy _,TieringCommand.NoteReview _,TieringCommand.ExpireVersions _,TieringCommand.BringBack _,TieringCommand.AllowExpiry _,TieringCommand.PlanIntents _,TieringCommand.ExpectPack _,TieringCommand.CommitPack _,TieringCommand.Repack _,TieringCommand.MoveCopy _,UpkeepCommand.RecordBackup _,FileCommand.LimitContainer _,StreamCommand.Follow _,StreamCommand.TakeSection _,StreamCommand.TakeLate _,StreamCommand.GoBack _,StreamCommand.StopWriting _,StreamCommand.StartWriting _,ObjectCommand.ImportObject _,ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _ ->
@@ -202,6 +216,19 @@ final class ContainerApplier {
         return new Outcome.Done();
     }
 
+    private static Outcome reopen(Transaction tx, HistoryCommand.ReopenFile command) {
+        Header header = tx.header();
+        if (header.state == Header.State.CLOSED) {
+            Backups.stay(tx);
+            header.state = command.following() ? Header.State.FOLLOWING : Header.State.OPEN;
+            if (!command.following()) {
+                tx.recordSettings();
+            }
+            header.counted = Math.min(header.counted, header.lastChange - 1);
+        }
+        return new Outcome.Done();
+    }
+
     private static Outcome drop(Transaction tx) {
         Header header = tx.header();
         if (header.state != Header.State.CLOSED || header.garbageNotes > 0 || header.openIntents > 0
@@ -216,6 +243,7 @@ final class ContainerApplier {
     static void forgetOld(Transaction tx, long before) {
         if (tx.now() / SECOND != before / SECOND) {
             BackupJournal.trim(tx);
+            long _ = HistoryLog.trim(tx);
         }
         if (tx.now() / HOUR != before / HOUR) {
             WriteTable.forgetOld(tx);

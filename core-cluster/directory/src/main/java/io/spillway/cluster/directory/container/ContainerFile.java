@@ -144,6 +144,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     // Outside the operation's savepoint, so that every member migrates at this entry, whatever the outcome.
                     ContainerSchema.FORMAT.migrate(database, operation.level());
                     header.level = operation.level();
+                    header.protection = null;
                 }
                 if (operation.command() instanceof FileCommand.Handoff step) {
                     outcomes.add(CommandCodec.encode(moving.apply(database, header, step)));

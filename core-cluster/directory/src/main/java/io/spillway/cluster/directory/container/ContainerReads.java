@@ -62,7 +62,7 @@ import io.spillway.policy.fact.Facts.Place;
  * The queries on one bucket. A node without the bucket's file sends each call to the leader of the bucket's group, so only a single call is sure
  * to see one state. Method names, parameter types and record components are the protocol between nodes.
  */
-public interface ContainerReads {
+public interface ContainerReads extends HistoryReads {
     Versioning versioning();
 
     Optional<ObjectVersion> current(ObjectKey key);

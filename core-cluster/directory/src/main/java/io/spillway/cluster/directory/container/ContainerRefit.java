@@ -127,6 +127,7 @@ public final class ContainerRefit {
                     keepExpectedPacks(tx, made);
                     takeWaysBack(tx, made, manner);
                     IntentCommands.releaseLost(tx, manner.volumes());
+                    Rollbacks.fallBack(tx, manner.volumes());
                     yield uploads;
                 }
                 case GOES -> close(tx, manner.graces());
@@ -219,7 +220,7 @@ public final class ContainerRefit {
         List<VersionRow> page = first.get();
         while (!page.isEmpty()) {
             for (VersionRow version : page) {
-                VersionTable.remove(tx, version, graces);
+                HistoryBatches.retire(tx, version, graces);
                 tx.record(Change.Kind.DELETE, version);
             }
             page = first.get();

@@ -1,6 +1,7 @@
 package io.spillway.cluster.directory.container;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.sqlite.FileFormat;
@@ -184,7 +185,12 @@ final class ContainerSchema {
                               holding INTEGER NOT NULL, owner BLOB NOT NULL, idx INTEGER NOT NULL,
                               PRIMARY KEY (holding, owner, idx)) STRICT, WITHOUT ROWID""",
                     BackupJournal.SCHEMA, HeldTable.NEEDS_FILL.formatted("main"))),
-                    new FileFormat.Migration(FormatLevel.V25, List.of())));
+                    new FileFormat.Migration(FormatLevel.V25, level25())));
 
     private ContainerSchema() {}
+
+    private static List<String> level25() {
+        return Stream.of(List.of(ProtectionRow.SCHEMA), HistoryLog.SCHEMA, List.of(HistoryBatches.SCHEMA),
+                UnprotectedTable.SCHEMA, BackupJournal.STOP).flatMap(List::stream).toList();
+    }
 }

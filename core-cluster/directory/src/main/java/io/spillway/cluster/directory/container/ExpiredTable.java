@@ -17,6 +17,7 @@ import io.spillway.cluster.api.transition.Expiry.Due;
 import io.spillway.cluster.api.transition.Expiry.Expired;
 import io.spillway.cluster.api.transition.Expiry.Position;
 import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.TransitionState.Abandoned;
 import io.spillway.cluster.api.transition.TransitionState.Planned;
 import io.spillway.cluster.directory.ObjectVersion;
@@ -166,7 +167,8 @@ final class ExpiredTable {
     private static void expire(Transaction tx, VersionRow version, VersionId marker, long batch,
             ExpireVersions command) {
         // A move that has not begun would only upload what nobody wants; one that has goes on.
-        IntentTable.latest(tx.file(), version.version()).filter(intent -> intent.state() instanceof Planned)
+        IntentTable.latest(tx.file(), version.version()).filter(intent -> intent.state() instanceof Planned
+                && !(intent.movement() instanceof Intent.Movement.Tier tier && tier.copies()))
                 .ifPresent(intent -> IntentTable.store(tx,
                         IntentCommands.at(intent, new Abandoned("the object expired by rule "
                                 + command.rule().rule() + " of policy " + command.rule().policy()))));
@@ -175,7 +177,10 @@ final class ExpiredTable {
             tx.record(Change.Kind.DELETE, version);
             return;
         }
-        FormerTable.makeWay(tx, version.key(), Optional.of(version), gone -> setAside(tx, gone, batch, Kind.REPLACED));
+        FormerTable.makeWay(tx, version.key(), Optional.of(version), gone -> {
+            HistoryLog.replaced(tx, gone);
+            setAside(tx, gone, batch, Kind.REPLACED);
+        });
         VersionRow placed = FormerTable.mark(tx, version.key(), marker);
         tx.record(Change.Kind.MARKER, placed, Optional.of(version));
         placed.sized(version.size()).on(new Shelf.Expired(batch, Kind.MARKER)).insert(tx);
@@ -240,6 +245,7 @@ final class ExpiredTable {
         aside.ifPresent(row -> {
             row.delete(tx);
             ExpiryBrake.leave(tx, shelf(row).batch(), /* current= */ false, row.size());
+            HistoryBatches.leave(tx, shelf(row).batch(), row.size());
             row.on(Shelf.FORMER).insert(tx);
         });
         return aside.map(row -> row.on(Shelf.FORMER));
@@ -254,8 +260,8 @@ final class ExpiredTable {
 
     /** What is left of a batch when its time is over goes for good. */
     static Outcome remove(Transaction tx, RemoveExpired command) {
-        if (GarbageTable.isThere(tx.file(), command.note())) {
-            for (VersionRow version : tx.file().all(NARROW + "WHERE v.batch=?", ExpiredTable::read, command.note())) {
+        if (GarbageTable.isThere(tx.file(), command.note()) && !HistoryBatches.stays(tx, command.note())) {
+            for (VersionRow version : ofBatch(tx.file(), command.note())) {
                 if (shelf(version).marked()) {
                     version.delete(tx);
                 } else {
@@ -263,6 +269,7 @@ final class ExpiredTable {
                 }
             }
             ExpiryBrake.forget(tx, command.note());
+            long _ = HistoryLog.trim(tx);
             GarbageTable.forget(tx, command.note());
         }
         return new Outcome.Done();
@@ -324,6 +331,28 @@ final class ExpiredTable {
         }
         tx.record(version.isMarker() ? Change.Kind.MARKER : Change.Kind.PUT, version);
         return true;
+    }
+
+    static List<VersionRow> ofBatch(Database file, long batch) {
+        return file.all(NARROW + "WHERE v.batch=?", ExpiredTable::read, batch);
+    }
+
+    /** Those with a key from {@code low} on and before {@code high}. */
+    static List<VersionRow> range(Database file, byte[] low, byte[] high) {
+        return file.all(NARROW + "WHERE v.key>=? AND v.key<? AND v.marked<>1", ExpiredTable::read, low, high);
+    }
+
+    /** The versions of a key that rules have expired after a time. */
+    static List<VersionId> expiredAfter(Database file, byte[] key, long time) {
+        return file.all("SELECT v.version FROM expired v JOIN expiry e ON e.id=v.batch WHERE v.key=? AND v.marked<>1"
+                + " AND e.time>? AND NOT (e." + ExpiryBrake.IS_LEFT + ")", row -> Ids.version(row.bytes(1)), key, time);
+    }
+
+    /** Removes the row of a version that comes back. */
+    static void takeOut(Transaction tx, VersionRow version) {
+        version.delete(tx);
+        leave(tx, version);
+        HistoryBatches.leave(tx, shelf(version).batch(), version.size());
     }
 
     /** Behind an id, in the order of ids, and with bytes. */

@@ -141,6 +141,10 @@ final class ExpiryBrake {
         return file.one("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_LEFT, row -> row.number(1)).orElse(0L);
     }
 
+    static boolean isOfRule(Database file, long batch) {
+        return file.one("SELECT 1 FROM expiry WHERE id=?", _ -> true, batch).isPresent();
+    }
+
     static List<Long> batches(Database file) {
         return file.all("SELECT id FROM expiry", row -> row.number(1));
     }

@@ -64,7 +64,7 @@ import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.policy.fact.Facts.Place;
 
 /** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
-final class FileReads implements ContainerReads {
+final class FileReads extends FileHistoryReads implements ContainerReads {
     /** By how much a small bucket's metadata may grow between two copies. */
     private static final long COPY_GROWTH = 16 << 20;
 
@@ -76,6 +76,7 @@ final class FileReads implements ContainerReads {
     private final Versioning versioning;
 
     FileReads(LoggedFile logged, Database file, Versioning versioning) {
+        super(file);
         this.logged = logged;
         this.file = file;
         this.versioning = versioning;

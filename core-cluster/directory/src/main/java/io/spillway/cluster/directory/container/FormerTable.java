@@ -99,7 +99,7 @@ final class FormerTable {
      * stays behind it if it did not go.
      */
     static void makeWay(Transaction tx, ObjectKey key, Optional<VersionRow> current, Graces graces) {
-        makeWay(tx, key, current, gone -> VersionTable.remove(tx, gone, graces));
+        makeWay(tx, key, current, gone -> HistoryBatches.replace(tx, gone, graces));
     }
 
     /** @param away does away with what is replaced */

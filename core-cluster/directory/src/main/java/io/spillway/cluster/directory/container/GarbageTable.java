@@ -226,6 +226,11 @@ final class GarbageTable {
         return new Outcome.Done();
     }
 
+    /** Gives a note a later time. */
+    static void postpone(Transaction tx, GarbageNote note) {
+        store(tx, note, _ -> note.due().toEpochMilli() - tx.lag());
+    }
+
     /** Lets a note that was to stay for a time go at once. */
     static void end(Transaction tx, GarbageNote note) {
         store(tx, note, _ -> tx.passed());

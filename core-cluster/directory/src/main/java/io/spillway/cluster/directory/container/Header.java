@@ -69,6 +69,9 @@ final class Header {
     Long mostBytes;
     /** Whether an operation of this transaction has replaced the lifecycle configuration, which others keep in memory. */
     boolean newLifecycle;
+    /** Loaded when it is first needed. */
+    @Nullable
+    ProtectionRow protection;
     /** Whether this transaction has touched a settings document. */
     boolean newDocuments;
 
@@ -245,6 +248,7 @@ final class Header {
     }
 
     void restore(Counts counts) {
+        protection = null;
         state = counts.state;
         objects = counts.objects;
         current = counts.current;

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -17,6 +18,7 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Abandoned;
 import io.spillway.cluster.api.transition.TransitionState.Attempted;
@@ -61,10 +63,14 @@ final class IntentCommands {
                 Optional<VersionRow> version = generation(tx, plan.generation())
                         .filter(row -> row.key().equals(plan.generation().key()));
                 if (version.isPresent() && version.get().value().metachunks() > 0
-                        && startsFrom(version.get(), command.movement())
-                        && !IntentTable.hasOpen(tx.file(), plan.generation().version())) {
-                    intents.insert(new Intent(plan.intent(), command.container(), plan.generation(),
-                            command.cause(), command.movement(), tx.instant(), new Planned()));
+                        && startsFrom(tx, version.get(), command)
+                        && isFree(tx, intents, version.get(), command.movement())) {
+                    var intent = new Intent(plan.intent(), command.container(), plan.generation(), command.cause(),
+                            command.movement(), tx.instant(), new Planned());
+                    intents.insert(intent);
+                    if (isThere(version.get(), command.movement())) {
+                        commitCopy(by(tx, intent), intents, intent, version.get());
+                    }
                     planned.add(plan.intent());
                 }
             }
@@ -224,13 +230,46 @@ final class IntentCommands {
         return new Outcome.Taken(taken, tx.instant());
     }
 
-    private static boolean startsFrom(VersionRow version, Movement movement) {
-        return switch (movement) {
+    /** A protecting copy does not wait for a move that has not begun, whose window may be closed. The next run plans that again. */
+    private static boolean isFree(Transaction tx, IntentTable.Writer intents, VersionRow version, Movement movement) {
+        if (!IntentTable.hasOpen(tx.file(), version.version())) {
+            return true;
+        }
+        Optional<IntentTable.Stored> waiting = intents.open(version.raw())
+                .filter(open -> movement instanceof Movement.Tier tier && tier.copies()
+                        && open.intent().state() instanceof Planned && open.intent().cause() instanceof Cause.ByRule);
+        waiting.ifPresent(
+                open -> intents.store(open, at(open.intent(), new Abandoned("it is copied for protection first"))));
+        return waiting.isPresent();
+    }
+
+    /** Whether a protecting copy is already where a movement leads. */
+    private static boolean isThere(VersionRow version, Movement movement) {
+        return version.value().placement() == Placement.BOTH && movement instanceof Movement.Tier tier
+                && tier.target().equals(version.value().target());
+    }
+
+    /** Commits a move without an upload. Its release verifies the copy again. */
+    private static void commitCopy(Transaction tx, IntentTable.Writer intents, Intent intent, VersionRow version) {
+        RemoteObjects.Held copy = ProofTable.holding(tx.file(), version.raw()).orElseThrow();
+        intents.commit(intents.stored(intent.id()).orElseThrow(),
+                at(intent, new Committed(copy.object(), copy.first(),
+                        tx.instant().plus(((Movement.Tier) intent.movement()).keepLocal()))),
+                tx.record(Change.Kind.TIERED, version));
+    }
+
+    private static boolean startsFrom(Transaction tx, VersionRow version, PlanIntents command) {
+        // Below level 25, a version in both places always has an open intent.
+        boolean copied = version.value().placement() == Placement.BOTH && tx.header().level.isAtLeast(FormatLevel.V25);
+        return switch (command.movement()) {
             case Movement.Tier tier when tier.from().isPresent() -> version.value().placement() == Placement.REMOTE
                     && tier.from().get().equals(version.value().target())
                     && !tier.target().equals(version.value().target());
-            case Movement.Tier _ -> version.value().placement() == Placement.LOCAL;
-            case Movement.Recall _ -> version.value().placement() == Placement.REMOTE;
+            case Movement.Tier tier -> version.value().placement() == Placement.LOCAL
+                    || (copied && !(tier.copies() && isThere(version, tier)));
+            case Movement.Recall _ -> command.cause().names(Cause.ByRequest.REFETCH)
+                    ? copied
+                    : version.value().placement() == Placement.REMOTE;
         };
     }
 
@@ -368,6 +407,10 @@ final class IntentCommands {
                 }
                 Relocation.toLocal(tx, version.get(), write, chunks, graces);
             }
+            case Abandoned(String reason) when reason.equals(Abandoned.RECALLED)
+                    && intent.state() instanceof Committed committed && committed.former().isEmpty()
+                    && version.filter(row -> Relocation.isProtectedBy(tx, row)).isPresent() ->
+                tx.record(Change.Kind.RECALLED, version.orElseThrow());
             case Abandoned _ -> {
                 if (intent.state() instanceof Committed committed && version.isPresent()) {
                     committed.former().ifPresentOrElse(

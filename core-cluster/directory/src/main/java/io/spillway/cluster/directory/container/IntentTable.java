@@ -70,6 +70,10 @@ final class IntentTable {
             return rows(tx.file(), cohorts, "WHERE id=?", Ids.raw(id)).stream().findFirst();
         }
 
+        Optional<Stored> open(byte[] version) {
+            return of(version).stream().filter(Stored::isOpen).findFirst();
+        }
+
         private List<Stored> of(byte[] version) {
             return rows(tx.file(), cohorts, "WHERE version=?", version);
         }
@@ -78,8 +82,12 @@ final class IntentTable {
             write("INSERT INTO intent VALUES (?,?,?,?,?,?,?,?)", intent, 0);
         }
 
-        /** Stores a commit, with the change that it wrote. */
+        /** Stores a commit, with the change that it wrote. A protecting copy has nothing to release, so its intent goes. */
         void commit(Stored former, Intent committed, long change) {
+            if (committed.movement() instanceof Movement.Tier tier && tier.copies()) {
+                delete(former);
+                return;
+            }
             leave(former);
             // It stays open, so its index need not be written.
             write("UPDATE intent SET change_sequence=?5, cohort=?6, crc=?8 WHERE id=?1", committed, change);

@@ -431,10 +431,12 @@ final class MetachunkTable {
         Backups.outdate(tx.header());
     }
 
-    static void setLocal(Transaction tx, byte[] owner, int index, List<ChunkReplica> replicas, byte[] write) {
+    static void setLocal(Transaction tx, byte[] owner, int index, List<ChunkReplica> replicas, byte[] write,
+            boolean keepsRemote) {
         for (Stored row : rows(tx.file(), owner, index)) {
             deleteBody(tx, row);
-            new Stored(owner, index, row.position, row.length, write, encode(replicas), null, row.blocks, null, null)
+            new Stored(owner, index, row.position, row.length, write, encode(replicas), keepsRemote ? row.remote : null,
+                    row.blocks, null, null)
                     .replace(tx, row);
         }
     }

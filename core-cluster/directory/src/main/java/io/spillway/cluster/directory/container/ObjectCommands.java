@@ -108,7 +108,7 @@ final class ObjectCommands {
             return new Outcome.Refused(locked.get());
         }
         target.ifPresent(found -> {
-            VersionTable.remove(tx, found, command.graces());
+            HistoryBatches.retire(tx, found, command.graces());
             if (found.current() || current.isEmpty()) {
                 FormerTable.bringBack(tx, found.key());
             }
@@ -130,7 +130,8 @@ final class ObjectCommands {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
         VersionRow old = found.get();
-        Outcome outcome = commit(tx.importing(old.modified()), command.commit());
+        Outcome outcome = HistoryLog.rewrite(tx, old, command.commit().version(),
+                () -> commit(tx.importing(old.modified()), command.commit()));
         if (outcome instanceof Outcome.Written) {
             VersionRow made = current(tx, head.key()).orElseThrow();
             Long lastRead = old.lastRead() == null ? null : Math.max(old.lastRead(), made.created());
@@ -164,6 +165,7 @@ final class ObjectCommands {
             return new Outcome.Refused(new Refusal.VersionStays());
         }
         ObjectVersion expected = VersionTable.current(tx.file(), command.key()).orElseThrow();
+        HistoryLog.beforeEdit(tx, current.get());
         VersionTable.replaceAttributes(tx, current.get(), expected, command.attributes(), command.tags());
         tx.record(Change.Kind.ATTRIBUTES, current.get());
         return new Outcome.Written(command.expected(), tx.date(), tx.publicId(command.expected()));
@@ -187,6 +189,7 @@ final class ObjectCommands {
         if (isImmutable(tx, current.get())) {
             return new Outcome.Refused(new Refusal.VersionStays());
         }
+        HistoryLog.beforeEdit(tx, current.get());
         VersionTable.editAttributes(tx, current.get(), _ -> command.attributes());
         VersionTable.reindex(tx, current.get(), command.attributes());
         tx.record(Change.Kind.ATTRIBUTES, current.get());
@@ -201,6 +204,7 @@ final class ObjectCommands {
             return new Outcome.Refused(
                     command.version().isPresent() ? new Refusal.NoSuchVersion() : new Refusal.NoSuchKey());
         }
+        HistoryLog.beforeEdit(tx, version.get());
         version.get().with(tx, version.get().value().tagged(command.tags())).update(tx);
         tx.record(command.tags().equals(Tags.NONE) ? Change.Kind.UNTAGGED : Change.Kind.TAGS, version.get());
         return new Outcome.Done();

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,6 +26,9 @@ import io.spillway.cluster.directory.container.VersionRow.Placement;
 
 /** What a step of a transition does to a version's locations, with the garbage note and the change that go with it. */
 final class Relocation {
+    /** How long a protecting copy stays after another has replaced it: as long as backups that point to it. A commit carries no graces. */
+    private static final Duration REPLACED_COPY = Duration.ofDays(30);
+
     private Relocation() {}
 
     /**
@@ -55,6 +59,10 @@ final class Relocation {
         Optional<Former> former = version.value().placement() == Placement.REMOTE
                 ? Optional.of(leaveTarget(tx, version))
                 : Optional.empty();
+        if (version.value().placement() == Placement.BOTH) {
+            GarbageTable.noteShare(tx, version.raw(), Optional.empty(), tx.after(REPLACED_COPY));
+        }
+        UnprotectedTable.remove(tx, version.raw());
         MetachunkTable.setRemote(tx, version.raw(), pack, places);
         VersionTable.place(tx, version, former.isPresent() ? Placement.REMOTE : Placement.BOTH, tier.target(),
                 former.isPresent() ? tier.storageClass() : null);
@@ -95,6 +103,7 @@ final class Relocation {
     static void backToRemote(Transaction tx, VersionRow version, RemoteBytes note, WayBack wayBack) {
         long pack = GarbageTable.pack(tx.file(), note);
         PackTable.comeBack(tx, pack, Share.of(wayBack.entries()));
+        UnprotectedTable.remove(tx, version.raw());
         MetachunkTable.setRemote(tx, version.raw(), pack, wayBack.entries());
         // One of two copies may have moved to another target since.
         toRemote(tx, version, PackTable.get(tx.file(), pack).object().target(), wayBack.storageClass());
@@ -124,20 +133,45 @@ final class Relocation {
                 : List.of(fetched.replicas());
     }
 
-    /** Points every metachunk at its chunks, which this write has brought; the remote object becomes garbage. */
+    /** Points every metachunk at its chunks, which this write has brought. The remote object becomes garbage, unless it protects the version. */
     static void toLocal(Transaction tx, VersionRow version, WriteId writeId, List<List<ChunkReplica>> chunks,
             Graces graces) {
         byte[] id = version.raw();
-        Optional<WayBack> wayBack = VersionTable.wholeKept(tx.file(), version.key(), version.version())
-                .map(found -> wayBack(tx, version, found.storageClass()));
-        GarbageTable.noteShare(tx, id, wayBack, tx.after(graces.remote()));
+        boolean keepsCopy = version.value().placement() == Placement.BOTH || isProtectedBy(tx, version);
+        if (keepsCopy) {
+            var replaced = new GarbageTable.Released();
+            MetachunkTable.releaseLocal(tx, id, replaced);
+            replaced.note(tx);
+        } else {
+            Optional<WayBack> wayBack = VersionTable.wholeKept(tx.file(), version.key(), version.version())
+                    .map(found -> wayBack(tx, version, found.storageClass()));
+            GarbageTable.noteShare(tx, id, wayBack, tx.after(graces.remote()));
+        }
         byte[] write = Ids.raw(writeId);
         MetachunkTable.delete(tx, write);
         for (int index = 0; index < chunks.size(); index++) {
-            MetachunkTable.setLocal(tx, id, index, chunks.get(index), write);
+            MetachunkTable.setLocal(tx, id, index, chunks.get(index), write, keepsCopy);
         }
         WriteTable.commit(tx, write, chunks.size());
-        localOnly(tx, version);
+        if (keepsCopy) {
+            VersionTable.place(tx, version, Placement.BOTH, version.value().target(), null);
+            tx.record(Change.Kind.RECALLED, version);
+        } else {
+            // Until the next round, a restore takes the way back.
+            localOnly(tx, version, tx.date().toEpochMilli());
+        }
+    }
+
+    /** Whether the version's remote copy is in the target that protects the bucket. */
+    static boolean isProtectedBy(Transaction tx, VersionRow version) {
+        return version.value().target() != null && version.value().target().equals(ProtectionRow.of(tx).target());
+    }
+
+    /** Gives up a protecting copy. */
+    static void dropCopy(Transaction tx, VersionRow version, Graces graces) {
+        GarbageTable.noteShare(tx, version.raw(), Optional.empty(), tx.after(graces.remote()));
+        MetachunkTable.forgetRemote(tx, version.raw());
+        localOnly(tx, version, 0);
     }
 
     /** The remote copy did not stand up to its second proof, or is not wanted: the local bytes are all there is. */
@@ -145,7 +179,7 @@ final class Relocation {
         WayBack wayBack = wayBack(tx, version, tier.storageClass());
         GarbageTable.noteShare(tx, version.raw(), Optional.of(wayBack), tx.after(graces.remote()));
         MetachunkTable.forgetRemote(tx, version.raw());
-        localOnly(tx, version);
+        localOnly(tx, version, 0);
     }
 
     private static WayBack wayBack(Transaction tx, VersionRow version, String storageClass) {
@@ -164,7 +198,9 @@ final class Relocation {
                 }).map(copy -> new PackEntry(copy.offset(), copy.stored())).toList();
     }
 
-    private static void localOnly(Transaction tx, VersionRow version) {
+    /** @param since from when on a restore could not bring it back; 0 if no restore could */
+    private static void localOnly(Transaction tx, VersionRow version, long since) {
+        UnprotectedTable.addLocal(tx, version, since);
         VersionTable.place(tx, version, Placement.LOCAL, null, null);
         tx.record(Change.Kind.RECALLED, version);
     }

@@ -54,7 +54,7 @@ final class Renames {
             return false;
         }
         if (!rename.from().equals(rename.to())) {
-            replaced.ifPresent(row -> VersionTable.remove(tx, row, graces));
+            replaced.ifPresent(row -> HistoryBatches.replace(tx, row, graces));
             source.get().delete(tx);
             tx.record(Change.Kind.DELETE, source.get());
             VersionRow renamed = source.get().renamed(tx, rename.to(), tx.stamp());

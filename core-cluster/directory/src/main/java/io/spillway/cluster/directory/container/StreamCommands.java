@@ -382,7 +382,7 @@ final class StreamCommands {
     }
 
     /** Has the latest of a key be its current version, unless that is a marker. */
-    private static void settle(Transaction tx, ObjectKey key) {
+    static void settle(Transaction tx, ObjectKey key) {
         Optional<VersionRow> latest = FormerTable.latest(tx.file(), key);
         Optional<VersionRow> current = VersionTable.narrow(tx.file(), key, null);
         if (latest.isEmpty() || current.filter(row -> row.value().stamp() > latest.get().value().stamp()).isPresent()) {
@@ -400,6 +400,7 @@ final class StreamCommands {
         if (header.state == Header.State.OPEN) {
             IntentCommands.giveUpAll(tx, "another site takes the writes now", command.graces());
             header.state = Header.State.FOLLOWING;
+            ProtectionRow.restart(tx);
             CarriedTable.forget(tx);
             ChangeTable.leave(tx, Section.SINCE_CHOSEN);
             new StreamRow(header.lastChange, true, null, 0, header.time).store(tx);
@@ -488,6 +489,7 @@ final class StreamCommands {
                     : new Outcome.Refused(new Refusal.NoSuchContainer());
         }
         header.state = Header.State.OPEN;
+        ProtectionRow.restart(tx);
         if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V24)) {
             // What the other site has imported is older than this site's last policy run, so the next run has to be a full one.
             ReviewTable.forget(tx.file());

@@ -82,6 +82,7 @@ record Transaction(Database file, Header header, long now, long passed, long clo
 
     /** @param former what was current until now */
     long record(Change.Kind kind, VersionRow version, Optional<VersionRow> former) {
+        HistoryLog.changed(this, kind, version, former.isPresent());
         header.lastChange++;
         if (header.followers > 0) {
             ChangeTable.append(this, kind, version, former);

@@ -327,6 +327,17 @@ final class VersionTable {
         row.with(tx, row.value().modified(row.value().modifiedMillis(), checksum)).update(tx);
     }
 
+    /** Gives a version its earlier metadata, tags and modification time. What the store keeps for itself stays. */
+    static void restore(Transaction tx, VersionRow row, HistoryLog.Editable before) {
+        HistoryLog.beforeEdit(tx, row);
+        ObjectHead head = whole(tx.file(), row).head();
+        ObjectAttributes attributes = head.attributes().withVisible(before.attributes());
+        tx.file().update("DELETE FROM attributes WHERE version=?", row.raw());
+        int checksum = storeExtras(tx, row.raw(), new Extras(attributes, head.checksums(), head.partSizes()));
+        row.with(tx, row.value().tagged(before.tags()).modified(before.modified(), checksum)).update(tx);
+        reindex(tx, row, attributes);
+    }
+
     static void reindex(Transaction tx, VersionRow row, ObjectAttributes attributes) {
         if (row.current()) {
             FileTimeTable.delete(tx, row);
@@ -344,6 +355,7 @@ final class VersionTable {
         MetachunkTable.dropAll(tx, id);
         IntentTable.versionRemoved(tx, id, graces);
         Renames.forget(tx, id);
+        UnprotectedTable.remove(tx, id);
         tx.file().update("DELETE FROM attributes WHERE version=?", id);
         version.delete(tx);
     }

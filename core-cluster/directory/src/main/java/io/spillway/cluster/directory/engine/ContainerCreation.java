@@ -24,6 +24,8 @@ import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.FileCommand.CloseFile;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
 import io.spillway.cluster.directory.FileCommand.DropFile;
+import io.spillway.cluster.directory.HistoryCommand;
+import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.NamespaceCommand.Activate;
 import io.spillway.cluster.directory.NamespaceCommand.AdoptContainer;
 import io.spillway.cluster.directory.NamespaceCommand.BeginClosing;
@@ -41,6 +43,7 @@ import io.spillway.cluster.directory.topology.GroupMap;
  * <pre>
  *   creating --file made--> active --asked--> closing --file closed--> draining --nothing left--> (gone)
  *                             ^----- not empty ---'
+ *      ^------------------------ reclaimed, by a rollback -------------------------'
  * </pre>
  */
 final class ContainerCreation {
@@ -76,7 +79,9 @@ final class ContainerCreation {
     }
 
     Outcome adopt(ContainerEntry container) {
-        return begin(new AdoptContainer(container));
+        return begin(router.namespace().byRef(container.ref()).isPresent()
+                ? new NamespaceCommand.ReclaimName(container.ref(), true)
+                : new AdoptContainer(container));
     }
 
     Outcome delete(ContainerRef ref) {
@@ -120,6 +125,14 @@ final class ContainerCreation {
         return switch (first) {
             case ReserveName reserve -> finish(reserve.name(), router.proposeHere(term, reserve));
             case AdoptContainer adopted -> finish(adopted.container().name(), router.proposeHere(term, adopted));
+            case NamespaceCommand.ReclaimName(ContainerRef ref, boolean _) -> alone(ref, () -> {
+                // A removal that has dropped the file must forget the row first.
+                Outcome _ = driveOn(ref);
+                Outcome reclaimed = router.proposeHere(term, first);
+                return reclaimed instanceof Outcome.Created(ContainerEntry entry)
+                        ? finish(entry.name(), reclaimed)
+                        : reclaimed;
+            });
             case BeginClosing(ContainerRef ref) -> alone(ref, () -> {
                 Outcome begun = router.proposeHere(term, first);
                 return begun instanceof Outcome.Done ? finishClosing(term, ref) : begun;
@@ -186,6 +199,11 @@ final class ContainerCreation {
                 new CreateFile(entry.ref(), entry.account(), entry.name(), router.settings().site(),
                         entry.state() == ContainerEntry.State.CREATING_LOCKING,
                         entry.state() == ContainerEntry.State.CREATING_FOLLOWING));
+        if (made instanceof Outcome.Closed) {
+            made = router.proposeHere(term,
+                    new HistoryCommand.ReopenFile(entry.ref(),
+                            entry.state() == ContainerEntry.State.CREATING_FOLLOWING));
+        }
         return made instanceof Outcome.Done ? router.proposeHere(term, new Activate(entry.ref())) : made;
     }
 

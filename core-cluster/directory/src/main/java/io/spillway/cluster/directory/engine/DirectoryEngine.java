@@ -386,6 +386,10 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         return new DirectoryCandidates(router);
     }
 
+    public DirectoryHistory history() {
+        return new DirectoryHistory(router, containers);
+    }
+
     public Expiry expiry() {
         return new DirectoryExpiry(router);
     }

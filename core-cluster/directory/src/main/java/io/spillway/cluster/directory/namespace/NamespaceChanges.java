@@ -60,7 +60,7 @@ final class NamespaceChanges {
             case NamespaceCommand.SwapSetting _ -> Optional.empty();
             case NamespaceCommand.OfNamespace _ -> Optional.empty();
             // Steps on the way, and figures.
-            case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _,NamespaceCommand.BeginClosing _,NamespaceCommand.Forget _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.NoteMissed _ ->
+            case NamespaceCommand.ReserveName _,NamespaceCommand.AdoptContainer _,NamespaceCommand.ReclaimName _,NamespaceCommand.PutSite _,NamespaceCommand.RemoveSite _,NamespaceCommand.BeginClosing _,NamespaceCommand.Forget _,NamespaceCommand.SealAccessKeys _,NamespaceCommand.CountUsage _,NamespaceCommand.RecordRun _,NamespaceCommand.DrawTerm _,NamespaceCommand.KeepSetting _,NamespaceCommand.RaiseLevel _,NamespaceCommand.NoteMissed _ ->
                 Optional.empty();
         };
     }

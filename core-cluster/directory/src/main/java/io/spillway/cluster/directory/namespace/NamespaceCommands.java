@@ -66,6 +66,7 @@ final class NamespaceCommands {
             case NamespaceCommand.PutSite(var site) -> RegistryCommands.putSite(file, site);
             case NamespaceCommand.RemoveSite _ -> RegistryCommands.removeSite(file);
             case NamespaceCommand.AdoptContainer(ContainerEntry container) -> adopt(file, container);
+            case NamespaceCommand.ReclaimName reclaim -> reclaim(file, reclaim);
             case NamespaceCommand.NoteMissed(String webhook, var event) -> RegistryCommands.miss(file, webhook, event);
             case RegisterPolicy register -> RegistryCommands.register(file, register, now);
             case NamespaceCommand.RemovePolicy(String policy) -> RegistryCommands.remove(file, policy);
@@ -128,6 +129,27 @@ final class NamespaceCommands {
                 container.incarnation(), container.created(), container.storagePolicy(), State.CREATING_FOLLOWING);
         NamespaceRows.insert(file, entry);
         return new Outcome.Created(entry);
+    }
+
+    private static Outcome reclaim(Database file, NamespaceCommand.ReclaimName command) {
+        Optional<ContainerEntry> known = NamespaceRows.byRef(file, command.container())
+                .filter(entry -> NamespaceTable.exists(file, entry.name().namespace()));
+        if (known.isEmpty()) {
+            return new Outcome.Refused(new Refusal.NoSuchContainer());
+        }
+        if (known.get().state() == State.DRAINING) {
+            if (!command.following() && NamespaceTable.site(file, known.get().name().namespace())
+                    .filter(site -> site.role() != SealedSite.Role.WRITES).isPresent()) {
+                return new Outcome.Refused(new Refusal.Following());
+            }
+            Optional<ContainerEntry> holder = NamespaceRows.byName(file, known.get().name());
+            if (holder.isPresent()) {
+                return new Outcome.Refused(new Refusal.NameTaken(holder.get().account()));
+            }
+            addAccount(file, known.get().account());
+            NamespaceRows.move(file, known.get(), command.following() ? State.CREATING_FOLLOWING : State.CREATING);
+        }
+        return new Outcome.Created(known.get());
     }
 
     /** A bucket that is made again is another container, so that it never inherits the former one's garbage notes. */

@@ -1,0 +1,134 @@
+package io.spillway.cluster.api.history;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Intent.Generation;
+
+/**
+ * What clients have overwritten or deleted. Those versions are set aside with their bytes, where no client can reach them and no
+ * quota counts them, and each change of a key is logged. Needs format level 25.
+ */
+public interface History {
+    /** A shorter history takes effect only after this time, so that a mistake in a policy can be corrected. */
+    Duration SHORTENING = Duration.ofDays(1);
+    /** The most keys of one {@link #rollBack}; with the longest keys they still fit a log entry. */
+    int MAX_KEYS = 100;
+
+    /** Stands for the access key in the {@link Activity} of a rollback, which counts nothing. */
+    String ROLLBACK = "rollback";
+
+    /** Counts the changes of buckets and policies. */
+    long registryPosition();
+
+    /**
+     * Sets how long versions are kept, and the target to which every version is to be copied.
+     *
+     * @param keep zero turns the history off
+     */
+    void configure(ContainerRef bucket, Duration keep, Optional<String> target) throws ObjectStoreException;
+
+    /** A short read. It also answers for a deleted bucket that still has a history. */
+    State state(ContainerRef bucket) throws ObjectStoreException;
+
+    /**
+     * A bucket's history and protection.
+     *
+     * @param keep as configured
+     * @param since the earliest moment that the history can bring back; empty while it is off
+     * @param writing false at a secondary site, which keeps no history and protects nothing
+     * @param position of the bucket's last change
+     */
+    record State(Duration keep, Optional<Instant> since, Optional<String> target, boolean versioned, boolean writing,
+            long objects, long position, ProtectionQueue.Progress progress) {
+        public boolean covers(Instant moment) {
+            return since.filter(first -> !moment.isBefore(first)).isPresent();
+        }
+    }
+
+    /** Counts what is set aside and what is unprotected, which takes as long as those are many. */
+    Totals totals(ContainerRef bucket) throws ObjectStoreException;
+
+    /** @param local the part of {@code kept} that has not been released from the volumes */
+    record Totals(Amount kept, Amount local, Amount waiting, Amount held, Amount lost) {}
+
+    record Amount(long versions, long bytes) {}
+
+    /** What a rollback does to a key. */
+    enum Action {
+        /** The object was deleted or renamed, and comes back. */
+        RESTORE,
+        /** The object was overwritten, or its metadata or tags were. */
+        REVERT,
+        /** The object did not exist yet, and is set aside. */
+        REMOVE,
+        /** The current object is right, and only other versions come or go. */
+        VERSIONS,
+        /** A newer version is locked and stays, so the earlier one has to be copied on top of it. */
+        COPY,
+        /** What the key held no longer exists. The key stays as it is. */
+        GONE,
+        /** A client has written the key since the rollback was planned. It stays as it is. */
+        SKIPPED
+    }
+
+    /** @param version that was current at that moment; empty if there was none */
+    record Step(ObjectKey key, Action action, Optional<Generation> version) {}
+
+    /** @param next the key behind which the next page begins; empty at the end */
+    record Steps(List<Step> steps, Optional<ObjectKey> next) {}
+
+    /**
+     * The next keys under a prefix that differ from what they were at a moment; at most {@link #MAX_KEYS}, and maybe none. Where
+     * the history does not cover the moment, it goes by the bucket's versions.
+     */
+    Steps differences(ContainerRef bucket, Instant moment, String prefix, Optional<ObjectKey> after)
+            throws ObjectStoreException;
+
+    /**
+     * Returns each of these keys to a moment, atomically. What it removes is set aside, for a week at least, so a rollback to the
+     * time before undoes it. It can be repeated.
+     *
+     * @param position keys that a client has changed behind this position are skipped
+     * @return a step for each key that differed
+     */
+    List<Step> rollBack(ContainerRef bucket, Instant moment, long position, List<ObjectKey> keys)
+            throws ObjectStoreException;
+
+    /** An object as it was, or a folder if it has no version. */
+    record Entry(String key, Optional<Generation> version, Optional<Instant> modified, boolean changed) {}
+
+    record Listing(List<Entry> entries, Optional<String> next) {}
+
+    /** What a folder held at a moment, behind the {@code next} of the page before. A page may be empty and not the last. */
+    Listing list(ContainerRef bucket, Instant moment, String folder, String after) throws ObjectStoreException;
+
+    /**
+     * Overwrites and deletes by one access key in one period.
+     *
+     * @param first the time of the first of them
+     */
+    record Activity(Instant period, String by, Instant first, long overwrites, long deletes) {}
+
+    /** By period, oldest first; the step is a whole number of minutes. */
+    List<Activity> activity(ContainerRef bucket, Instant from, Duration step) throws ObjectStoreException;
+
+    /** Ends the history before a moment. Its versions go within seconds. */
+    void purge(ContainerRef bucket, Instant before) throws ObjectStoreException;
+
+    /** Deleted buckets whose files still exist, the latest of a name first. */
+    List<ContainerEntry> deleted();
+
+    /**
+     * Lists a deleted bucket again, empty and with its settings.
+     *
+     * @throws ObjectStoreException.Unavailable if its name is taken, or its file is gone
+     */
+    void reopen(ContainerRef bucket) throws ObjectStoreException;
+}

@@ -1,0 +1,62 @@
+package io.spillway.cluster.directory;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.directory.ContainerCommand.Graces;
+
+/** Keeps a bucket's history and its protection, and rolls it back. */
+public sealed interface HistoryCommand extends ContainerCommand {
+    @Override
+    default FormatLevel minimumLevel() {
+        return FormatLevel.V25;
+    }
+
+    record ConfigureProtection(ContainerRef container, Duration keep,
+            Optional<String> target) implements HistoryCommand {}
+
+    /** Answers {@link Outcome.RolledBack}. */
+    record RollBack(ContainerRef container, Instant moment, long position, List<Key> keys) implements HistoryCommand {
+        public RollBack {
+            keys = List.copyOf(keys);
+        }
+
+        /** @param marker the id of a delete marker, in case a locked version has to be hidden by one */
+        public record Key(ObjectKey key, VersionId marker) {}
+    }
+
+    /** Ends a page of the history before a moment. Answers {@link Outcome.Moved}, with 0 at the end. */
+    record PurgeHistory(ContainerRef container, Instant before) implements HistoryCommand {}
+
+    /** Takes a closed file into use again. */
+    record ReopenFile(ContainerRef container, boolean following) implements HistoryCommand {}
+
+    record SeedProtection(ContainerRef container) implements HistoryCommand {}
+
+    record MarkUnprotected(ContainerRef container, List<VersionId> versions, ProtectionQueue.Standing standing)
+            implements
+                HistoryCommand {
+        public MarkUnprotected {
+            versions = List.copyOf(versions);
+        }
+    }
+
+    /** @param mark of the last logged change if no version waited; otherwise empty */
+    record PublishRecoveryPoint(ContainerRef container, Instant point, Optional<Long> mark) implements HistoryCommand {}
+
+    record NoteReleased(ContainerRef container, long batch) implements HistoryCommand {}
+
+    record DropCopies(ContainerRef container, List<Generation> versions, Graces graces) implements HistoryCommand {
+        public DropCopies {
+            versions = List.copyOf(versions);
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.spillway.cluster.directory.container;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.directory.ContainerCommand.Graces;
+import io.spillway.cluster.directory.HistoryCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.VersionRow.Shelf;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+
+/**
+ * Versions that clients have overwritten or deleted. They stand in {@link ExpiredTable}, in batches that one garbage note ends. Unlike
+ * the batches of rules, these have no row in {@code expiry}, so that no brake counts them and no undelete lists them.
+ */
+final class HistoryBatches {
+    static final String SCHEMA = """
+            CREATE TABLE history_batch (
+              id INTEGER PRIMARY KEY, opened INTEGER NOT NULL, last INTEGER NOT NULL, until INTEGER NOT NULL,
+              versions INTEGER NOT NULL, bytes INTEGER NOT NULL, released INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT""";
+    /** For how long a batch outlives its time while the writes that replaced it have not reached the target. */
+    static final long MAX_DELAY = Duration.ofDays(7).toMillis();
+    /** One command removes a batch, in some tens of milliseconds. */
+    private static final int MAX_VERSIONS = 256;
+    private static final long OPEN_FOR = Duration.ofMinutes(1).toMillis();
+    private static final long RETRY = Duration.ofMinutes(10).toMillis();
+    private static final int PURGED_AT_ONCE = 500;
+
+    private HistoryBatches() {}
+
+    private record Batch(long id, long opened, long last, long until, long versions, long bytes, boolean released) {
+        static Batch read(Row row) throws SQLException {
+            row.begin();
+            var batch = new Batch(row.number(1), row.number(2), row.number(3), row.number(4), row.number(5),
+                    row.number(6),
+                    row.number(7) == 1);
+            row.require("history_batch", 8);
+            return batch;
+        }
+
+        Batch plus(long time, int rows, long size) {
+            return new Batch(id, opened, Math.max(last, time), until, versions + rows, bytes + rows * size, released);
+        }
+
+        void store(Transaction tx) {
+            tx.file().updateChecked("REPLACE INTO history_batch VALUES (?,?,?,?,?,?,?,?)", id, opened, last, until,
+                    versions,
+                    bytes, released ? 1 : 0);
+        }
+    }
+
+    private static Optional<Batch> find(Transaction tx, long id) {
+        return ProtectionRow.of(tx).exists()
+                ? tx.file().one("SELECT * FROM history_batch WHERE id=?", Batch::read, id)
+                : Optional.empty();
+    }
+
+    /** Sets a version aside if the bucket has a history; otherwise removes it for good. */
+    static void retire(Transaction tx, VersionRow version, Graces graces) {
+        if (ProtectionRow.logs(tx)) {
+            setAside(tx, version, 0);
+        } else {
+            VersionTable.remove(tx, version, graces);
+        }
+    }
+
+    /** The same with a version whose place another one takes. */
+    static void replace(Transaction tx, VersionRow version, Graces graces) {
+        HistoryLog.replaced(tx, version);
+        retire(tx, version, graces);
+    }
+
+    /** @param atLeast milliseconds for which it is kept, even if the history is shorter */
+    static void setAside(Transaction tx, VersionRow version, long atLeast) {
+        long now = tx.date().toEpochMilli();
+        long until = tx.now() + Math.max(atLeast, ProtectionRow.of(tx).keepAt(tx.passed()));
+        Batch batch = tx.file().one("SELECT * FROM history_batch ORDER BY id DESC LIMIT 1", Batch::read)
+                .filter(open -> open.versions < MAX_VERSIONS && !open.released && open.until >= until
+                        && open.until <= until + OPEN_FOR && Math.abs(now - open.opened) <= OPEN_FOR)
+                .orElseGet(() -> new Batch(GarbageTable.noteExpired(tx, until + OPEN_FOR), now, now, until + OPEN_FOR,
+                        0, 0,
+                        false));
+        batch.plus(now, 1, version.size()).store(tx);
+        version.delete(tx);
+        version.on(new Shelf.Expired(batch.id, Shelf.Kind.VERSION)).insert(tx);
+    }
+
+    /** A version has left its batch before its time. */
+    static void leave(Transaction tx, long id, long size) {
+        find(tx, id).ifPresent(batch -> batch.plus(0, -1, size).store(tx));
+    }
+
+    /**
+     * Decides over a batch whose note is due. It stays if the history has become longer, or if a restore would fall back to its versions.
+     * A rule's batch becomes one of the history if that is longer than the undelete.
+     */
+    static boolean stays(Transaction tx, long id) {
+        ProtectionRow protection = ProtectionRow.of(tx);
+        long keep = protection.keepAt(tx.passed());
+        Optional<Batch> found = find(tx, id).or(() -> keep > 0 ? adopt(tx, id, protection.since()) : Optional.empty());
+        if (found.isEmpty()) {
+            return false;
+        }
+        Batch batch = found.get();
+        boolean isNeeded = tx.header().state == Header.State.OPEN && tx.passed() < batch.until + MAX_DELAY
+                && UnprotectedTable.oldest(tx.file()).filter(time -> time > 0 && time <= batch.last).isPresent();
+        long left = Math.max(batch.last + keep - tx.passed(), isNeeded ? RETRY : 0);
+        if (left > 0) {
+            batch.store(tx);
+            GarbageTable.postpone(tx, new GarbageNote.ExpiredVersions(id, Instant.ofEpochMilli(tx.now() + left)));
+            return true;
+        }
+        tx.file().update("DELETE FROM history_batch WHERE id=?", id);
+        protection.since(batch.last).store(tx);
+        return false;
+    }
+
+    private static Optional<Batch> adopt(Transaction tx, long id, long since) {
+        Optional<Batch> adopted = tx.file().one(
+                """
+                        SELECT e.time, e.until, count(v.size), coalesce(sum(v.size),0) FROM expiry e
+                        LEFT JOIN expired v ON v.batch=e.id AND v.marked<>1 WHERE e.id=? AND e.time>? AND NOT (e.%s) GROUP BY e.id"""
+                        .formatted(ExpiryBrake.IS_LEFT),
+                row -> new Batch(id, row.number(1), row.number(1), row.number(2), row.number(3), row.number(4), false),
+                id, since);
+        adopted.ifPresent(_ -> ExpiryBrake.forget(tx, id));
+        return adopted;
+    }
+
+    static Outcome purge(Transaction tx, HistoryCommand.PurgeHistory command) {
+        long before = Math.min(command.before().toEpochMilli(), tx.date().toEpochMilli());
+        ProtectionRow.of(tx).since(before).store(tx);
+        List<Long> ended = tx.file().all("SELECT id FROM history_batch WHERE last<=? ORDER BY id LIMIT ?",
+                row -> row.number(1), before, PURGED_AT_ONCE);
+        for (long id : ended) {
+            tx.file().update("DELETE FROM history_batch WHERE id=?", id);
+            GarbageTable.end(tx, new GarbageNote.ExpiredVersions(id, tx.instant()));
+        }
+        if (!ended.isEmpty() && tx.header().isInUse()) {
+            tx.recordSettings();
+        }
+        return new Outcome.Moved(ended.size() + HistoryLog.trim(tx));
+    }
+
+    static Optional<Long> oldest(Database file) {
+        return file.one("SELECT opened FROM history_batch ORDER BY id LIMIT 1", row -> row.number(1));
+    }
+
+    static Optional<ProtectionQueue.Batch> unreleased(Database file, Instant before) {
+        return file.one("""
+                SELECT id FROM history_batch b WHERE released=0 AND last<? AND NOT EXISTS (SELECT 1 FROM expired v
+                JOIN unprotected u ON u.version=v.version WHERE v.batch=b.id AND u.standing=0) ORDER BY id LIMIT 1""",
+                row -> row.number(1), before.toEpochMilli())
+                .map(id -> new ProtectionQueue.Batch(id, ExpiredTable.ofBatch(file, id).stream()
+                        .filter(row -> !row.isMarker())
+                        .map(row -> CandidatePage.candidate(file, row, IntentTable.hasOpen(file, row.version())))
+                        .toList()));
+    }
+
+    static Outcome released(Transaction tx, long id) {
+        find(tx, id).ifPresent(
+                batch -> new Batch(id, batch.opened, batch.last, batch.until, batch.versions, batch.bytes, true)
+                        .store(tx));
+        return new Outcome.Done();
+    }
+
+    static History.Amount total(Database file, String condition) {
+        return file
+                .one("SELECT coalesce(sum(versions),0), coalesce(sum(bytes),0) FROM history_batch WHERE " + condition,
+                        row -> new History.Amount(row.number(1), row.number(2)))
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,248 @@
+package io.spillway.cluster.directory.container;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.Expiry;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log of what happened to each key, from which {@link KeyAsOf} tells what it held at a moment, and the counts of overwrites and
+ * deletes for each minute and access key.
+ */
+final class HistoryLog {
+    static final List<String> SCHEMA = List.of(
+            """
+                    CREATE TABLE history (
+                      seq INTEGER PRIMARY KEY, time INTEGER NOT NULL, key BLOB NOT NULL, version BLOB NOT NULL, kind INTEGER NOT NULL,
+                      position INTEGER NOT NULL, before BLOB, crc INTEGER NOT NULL) STRICT""",
+            """
+                    CREATE INDEX history_key ON history (key)""", """
+                    CREATE INDEX history_edit ON history (version) WHERE before IS NOT NULL""",
+            """
+                    CREATE TABLE history_activity (
+                      minute INTEGER NOT NULL, origin TEXT NOT NULL, first INTEGER NOT NULL, overwrites INTEGER NOT NULL,
+                      deletes INTEGER NOT NULL, PRIMARY KEY (minute, origin)) STRICT, WITHOUT ROWID""");
+    /** Who makes the changes of a rollback. They are logged even while the history is off, so that it can be undone. */
+    static final Origin ROLLBACK = new Origin(History.ROLLBACK, Origin.Way.RULE);
+    private static final long MINUTE = 60_000;
+    /** More than a second of writes adds. */
+    private static final long TRIMMED_AT_ONCE = 20_000;
+    /** Waves are judged by the days before, even if the history is shorter. */
+    private static final long MIN_ACTIVITY = Duration.ofDays(8).toMillis();
+
+    private HistoryLog() {}
+
+    /** Stored by position. */
+    enum Kind {
+        ADDED, REMOVED, EDITED
+    }
+
+    /** @param position of the bucket's change; 0 for one that a rollback made */
+    @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
+    record Event(long seq, long time, byte[] key, byte[] version, Kind kind, long position, byte @Nullable [] before) {
+        static Event read(Row row) throws SQLException {
+            row.begin();
+            var event = new Event(row.number(1), row.number(2), row.bytes(3), row.bytes(4),
+                    Kind.values()[row.integer(5)],
+                    row.number(6), row.bytesOrNull(7));
+            row.require("history", 8);
+            return event;
+        }
+
+        void store(Transaction tx) {
+            tx.file().updateChecked("REPLACE INTO history VALUES (?,?,?,?,?,?,?,?)", seq, time, key, version,
+                    kind.ordinal(), position, before);
+        }
+    }
+
+    /** What clients can edit of a version in place, apart from its ACL and lock. */
+    record Editable(ObjectAttributes attributes, Tags tags, long modified) {
+        static Editable of(Database file, VersionRow row) {
+            return new Editable(VersionTable.whole(file, row).head().attributes().visible(), row.value().tags(),
+                    row.value().modifiedMillis());
+        }
+    }
+
+    private static boolean isRollback(Transaction tx) {
+        return tx.origin().by().equals(ROLLBACK.by()) && tx.origin().way() != Origin.Way.DIRECT;
+    }
+
+    static boolean logs(Transaction tx) {
+        return ProtectionRow.logs(tx) || (tx.header().level.isAtLeast(FormatLevel.V25) && isRollback(tx));
+    }
+
+    /** Called for each change of a version. */
+    static void changed(Transaction tx, Change.Kind kind, VersionRow row, boolean replaces) {
+        if (!logs(tx)) {
+            return;
+        }
+        switch (kind) {
+            case PUT -> {
+                append(tx, row, Kind.ADDED, null);
+                UnprotectedTable.add(tx, row, tx.date().toEpochMilli());
+                count(tx, replaces ? 1 : 0, 0);
+            }
+            case MARKER -> {
+                append(tx, row, Kind.ADDED, null);
+                count(tx, 0, replaces ? 1 : 0);
+            }
+            case DELETE -> {
+                append(tx, row, Kind.REMOVED, null);
+                // Half of a rename, by which ransomware marks its files too.
+                boolean renames = tx.origin().way() == Origin.Way.COPY;
+                count(tx, renames ? 1 : 0, renames || row.isMarker() ? 0 : 1);
+            }
+            case ATTRIBUTES -> count(tx, 1, 0);
+            // No rollback undoes these, but the recovery point has to know of them.
+            case ACL, LOCK -> append(tx, row, Kind.EDITED, null);
+            default -> {
+                // Edits are logged before they are made, and moves change no content.
+            }
+        }
+    }
+
+    /** A version has lost its place to another, which no change of its own says. */
+    static void replaced(Transaction tx, VersionRow row) {
+        if (logs(tx)) {
+            append(tx, row, Kind.REMOVED, null);
+        }
+    }
+
+    static void beforeEdit(Transaction tx, VersionRow row) {
+        if (logs(tx)) {
+            append(tx, row, Kind.EDITED, Cbor.encode(Editable.of(tx.file(), row)));
+        }
+    }
+
+    private static void append(Transaction tx, VersionRow row, Kind kind, byte @Nullable [] before) {
+        new Event(last(tx.file()) + 1, tx.date().toEpochMilli(), row.utf8(), row.raw(), kind,
+                isRollback(tx) ? 0 : tx.stamp(), before).store(tx);
+    }
+
+    private static void count(Transaction tx, int overwrites, int deletes) {
+        if (overwrites + deletes > 0 && tx.origin().way() != Origin.Way.RULE && !isRollback(tx)) {
+            note(tx, overwrites, deletes);
+        }
+    }
+
+    static void note(Transaction tx, int overwrites, int deletes) {
+        long time = tx.date().toEpochMilli();
+        tx.file().update("""
+                INSERT INTO history_activity VALUES (?,?,?,?,?) ON CONFLICT DO UPDATE
+                SET overwrites=overwrites+excluded.overwrites, deletes=deletes+excluded.deletes""",
+                time / MINUTE, tx.origin().by(), time, overwrites, deletes);
+    }
+
+    /** Encrypting an object gives it another id, but is no change of its content, and its plaintext must not be kept. */
+    static Outcome rewrite(Transaction tx, VersionRow old, VersionId next, Supplier<Outcome> commit) {
+        ProtectionRow protection = ProtectionRow.of(tx);
+        if (!protection.exists()) {
+            return commit.get();
+        }
+        byte[] origin = Renames.find(tx.file(), old.version()).map(keys -> keys.origin().utf8()).orElse(old.utf8());
+        UnprotectedTable.remove(tx, old.raw());
+        tx.header().protection = ProtectionRow.NONE;
+        Outcome outcome = commit.get();
+        tx.header().protection = protection;
+        for (byte[] key : List.of(old.utf8(), origin)) {
+            tx.file().all("SELECT * FROM history WHERE key=? AND version=?", Event::read, key, old.raw())
+                    .forEach(event -> new Event(event.seq, event.time, event.key, Ids.raw(next), event.kind,
+                            event.position, event.before).store(tx));
+        }
+        VersionTable.narrow(tx.file(), old.key(), next).ifPresent(row -> UnprotectedTable.add(tx, row, 0));
+        return outcome;
+    }
+
+    /** The events of a key after a time, oldest first. */
+    static List<Event> after(Database file, byte[] key, long time) {
+        return !exists(file)
+                ? List.of()
+                : file.all("SELECT * FROM history WHERE key=? AND time>? ORDER BY seq", Event::read, key, time);
+    }
+
+    /** What a version's metadata was at a time, if it has been edited since, under any key. */
+    static Optional<Editable> editableAt(Database file, byte[] version, long time) {
+        return !exists(file)
+                ? Optional.empty()
+                : file.one(
+                        "SELECT * FROM history WHERE version=? AND before IS NOT NULL AND time>? ORDER BY seq LIMIT 1",
+                        Event::read, version, time)
+                        .map(event -> Cbor.decode(Objects.requireNonNull(event.before), Editable.class));
+    }
+
+    private static boolean exists(Database file) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
+    }
+
+    static long last(Database file) {
+        return file.one("SELECT max(seq) FROM history", row -> row.number(1)).orElseThrow();
+    }
+
+    private static long first(Database file) {
+        return file.one("SELECT min(seq) FROM history", row -> row.number(1)).orElseThrow();
+    }
+
+    static boolean isTrimmedBehind(Database file, long seq) {
+        return first(file) > seq + 1;
+    }
+
+    static Optional<Long> timeBehind(Database file, long seq) {
+        return file.one("SELECT * FROM history WHERE seq>? ORDER BY seq LIMIT 1", Event::read, seq).map(Event::time);
+    }
+
+    /** Removes events that are older than the history, unless a batch or the recovery point needs them. Returns how many. */
+    static long trim(Transaction tx) {
+        ProtectionRow protection = ProtectionRow.of(tx);
+        if (!protection.exists()) {
+            return 0;
+        }
+        Database file = tx.file();
+        long keep = protection.keepAt(tx.passed());
+        long over = tx.passed() - (keep > 0 ? keep : Expiry.KEPT.toMillis());
+        long needed = Math.min(HistoryBatches.oldest(file).orElse(over), UnprotectedTable.oldest(file)
+                .map(time -> Math.max(time, over - HistoryBatches.MAX_DELAY)).orElse(over));
+        long before = Math.max(Math.min(over, needed), keep > 0 ? protection.since() : 0);
+        long first = first(file);
+        // The last event stays, so that no number is given twice.
+        long bound = Math.min(first + TRIMMED_AT_ONCE, last(file));
+        long end = file
+                .one("SELECT seq FROM history WHERE seq<? AND time>=? ORDER BY seq LIMIT 1", row -> row.number(1),
+                        bound, before)
+                .orElse(bound);
+        if (end > first) {
+            protection.since(file.one("SELECT max(time) FROM history WHERE seq<?", row -> row.number(1), end)
+                    .orElseThrow()).store(tx);
+            file.update("DELETE FROM history WHERE seq<?", end);
+            file.update("DELETE FROM history_activity WHERE minute<?",
+                    Math.min(over, tx.passed() - MIN_ACTIVITY) / MINUTE);
+        }
+        return end - first;
+    }
+
+    static List<History.Activity> activity(Database file, Instant from, Duration step) {
+        long minutes = Math.max(1, step.toMinutes());
+        return file.all("""
+                SELECT minute/?1*?1, origin, min(first), sum(overwrites), sum(deletes) FROM history_activity
+                WHERE minute>=?2 GROUP BY 1, 2 ORDER BY 1, 2""",
+                row -> new History.Activity(Instant.ofEpochMilli(row.number(1) * MINUTE), row.text(2),
+                        Instant.ofEpochMilli(row.number(3)), row.number(4), row.number(5)),
+                minutes, from.toEpochMilli() / MINUTE);
+    }
+}

@@ -1,0 +1,146 @@
+package io.spillway.cluster.directory.container;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.directory.HistoryCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.sqlite.Database;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bucket's settings for history and protection, and its recovery point. Times are milliseconds.
+ *
+ * @param formerKeep a longer history, which stays in force until {@code formerUntil}
+ * @param since from when on the history is complete
+ * @param point the published recovery point
+ * @param mark the last logged change that the recovery point includes, if it includes all up to there
+ * @param seed the key from which on older versions have yet to be queued
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared, and the array never leaves this package
+record ProtectionRow(@Nullable String target, long keep, long formerKeep, long formerUntil, long since,
+        @Nullable Long point, @Nullable Long mark, byte @Nullable [] seed) {
+    static final String SCHEMA = """
+            CREATE TABLE protection (
+              id INTEGER PRIMARY KEY CHECK (id = 1), target TEXT, keep INTEGER NOT NULL, former_keep INTEGER NOT NULL,
+              former_until INTEGER NOT NULL, since INTEGER NOT NULL, point INTEGER, mark INTEGER, seed BLOB,
+              crc INTEGER NOT NULL) STRICT""";
+    /** Of a bucket without the row. */
+    static final ProtectionRow NONE = new ProtectionRow(null, 0, 0, 0, -1, null, null, null);
+    /** A protected bucket without a history needs one all the same: a restore falls back to versions that were overwritten. */
+    private static final long PROTECTED_KEEP = Duration.ofMinutes(10).toMillis();
+
+    static ProtectionRow load(Database file, Header header) {
+        return !header.level.isAtLeast(FormatLevel.V25) ? NONE : file.one("SELECT * FROM protection", row -> {
+            row.begin();
+            row.number(1);
+            var read = new ProtectionRow(row.textOrNull(2), row.number(3), row.number(4), row.number(5), row.number(6),
+                    row.numberOrNull(7), row.numberOrNull(8), row.bytesOrNull(9));
+            row.require("protection", 10);
+            return read;
+        }).orElse(NONE);
+    }
+
+    /** Every write asks, so the header keeps it. */
+    static ProtectionRow of(Transaction tx) {
+        ProtectionRow known = tx.header().protection;
+        if (known == null) {
+            known = load(tx.file(), tx.header());
+            tx.header().protection = known;
+        }
+        return known;
+    }
+
+    void store(Transaction tx) {
+        tx.file().updateChecked("REPLACE INTO protection VALUES (?,?,?,?,?,?,?,?,?,?)", 1, target, keep, formerKeep,
+                formerUntil, since, point, mark, seed);
+        tx.header().protection = this;
+    }
+
+    boolean exists() {
+        return since >= 0;
+    }
+
+    /** For how long versions are kept now; 0 if they are not. */
+    long keepAt(long passed) {
+        return Math.max(Math.max(keep, target == null ? 0 : PROTECTED_KEEP), passed < formerUntil ? formerKeep : 0);
+    }
+
+    /** Whether changes are logged. Those that come from another site are not. */
+    static boolean logs(Transaction tx) {
+        return tx.header().state == Header.State.OPEN && of(tx).keepAt(tx.passed()) > 0;
+    }
+
+    ProtectionRow since(long time) {
+        return new ProtectionRow(target, keep, formerKeep, formerUntil, Math.max(since, time), point, mark, seed);
+    }
+
+    ProtectionRow seeded(byte @Nullable [] next) {
+        return new ProtectionRow(target, keep, formerKeep, formerUntil, since, point, mark, next);
+    }
+
+    ProtectionRow published(@Nullable Long time, @Nullable Long last) {
+        return new ProtectionRow(target, keep, formerKeep, formerUntil, since, time, last, seed);
+    }
+
+    static Outcome configure(Transaction tx, HistoryCommand.ConfigureProtection command) {
+        ProtectionRow old = of(tx);
+        long keep = command.keep().toMillis();
+        String target = command.target().orElse(null);
+        long inForce = old.keepAt(tx.passed());
+        boolean shortens = keep < old.keep;
+        var next = new ProtectionRow(target, keep, shortens ? inForce : old.formerKeep,
+                shortens ? tx.passed() + History.SHORTENING.toMillis() : old.formerUntil,
+                inForce == 0 ? tx.date().toEpochMilli() : old.since, old.point, old.mark, old.seed);
+        if (!Objects.equals(target, old.target)) {
+            UnprotectedTable.clear(tx);
+            next = next.published(null, null).seeded(target == null ? null : new byte[0]);
+        }
+        next.store(tx);
+        tx.recordSettings();
+        return new Outcome.Done();
+    }
+
+    /** Begins again after changes that were not logged: those of another site. */
+    static void restart(Transaction tx) {
+        ProtectionRow row = of(tx);
+        if (row.exists()) {
+            UnprotectedTable.clear(tx);
+            row.since(tx.date().toEpochMilli()).published(null, null).seeded(row.target == null ? null : new byte[0])
+                    .store(tx);
+        }
+    }
+
+    /** A point before the history's start is none: the versions that a restore would fall back to are gone. */
+    static Outcome publish(Transaction tx, HistoryCommand.PublishRecoveryPoint command) {
+        ProtectionRow row = of(tx);
+        long point = command.point().toEpochMilli();
+        if (row.target != null && row.seed == null && (command.mark().isPresent() || point + 1 >= row.since)) {
+            row.published(point, command.mark().orElse(null)).store(tx);
+        }
+        return new Outcome.Done();
+    }
+
+    ProtectionQueue.Progress progress(Database file) {
+        if (target == null) {
+            return new ProtectionQueue.Progress(false, Optional.empty(), 0, Optional.empty());
+        }
+        Optional<Long> oldest = UnprotectedTable.oldest(file);
+        Optional<Instant> recoveryPoint = Optional.empty();
+        if (point != null && oldest.filter(time -> time == 0).isEmpty()) {
+            // If the backup lacked nothing, it still lacks nothing up to the next change.
+            long complete = mark == null || HistoryLog.isTrimmedBehind(file, mark)
+                    ? point
+                    : HistoryLog.timeBehind(file, mark).map(time -> time - 1).orElse(Long.MAX_VALUE);
+            long safe = Math.min(complete, oldest.map(time -> time - 1).orElse(Long.MAX_VALUE));
+            recoveryPoint = Optional.of(safe == Long.MAX_VALUE ? Instant.MAX : Instant.ofEpochMilli(safe));
+        }
+        return new ProtectionQueue.Progress(seed != null, oldest.map(Instant::ofEpochMilli), HistoryLog.last(file),
+                recoveryPoint);
+    }
+}

@@ -1,0 +1,173 @@
+package io.spillway.cluster.directory.container;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.history.History.Action;
+import io.spillway.cluster.api.history.History.Step;
+import io.spillway.cluster.api.history.ProtectionQueue.Standing;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.transition.Expiry;
+import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.directory.HistoryCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.VersionRow.Placement;
+import io.spillway.cluster.directory.container.VersionRow.Shelf;
+import io.spillway.cluster.directory.sqlite.RuleBrokenException;
+
+/** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
+final class Rollbacks {
+    /** A rollback can be undone for so long, even if the history is shorter or off. */
+    private static final long UNDO = Expiry.KEPT.toMillis();
+    /** A version whose volumes did not come with a restore is kept for so long, since they may turn up. */
+    private static final long VOLUMES_MAY_RETURN = Duration.ofDays(30).toMillis();
+    /** What a rule had expired is exempt from rules for so long, as after an undelete. */
+    private static final Duration EXEMPT = Duration.ofDays(30);
+    private static final int PAGE = 500;
+
+    private Rollbacks() {}
+
+    static Outcome apply(Transaction by, HistoryCommand.RollBack command) {
+        Transaction tx = by.by(HistoryLog.ROLLBACK);
+        long moment = command.moment().toEpochMilli();
+        ProtectionRow protection = ProtectionRow.of(tx);
+        boolean logged = protection.keepAt(tx.passed()) > 0 && moment >= protection.since();
+        if (!logged && tx.header().versioning == Versioning.OFF) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
+        if (!protection.exists()) {
+            protection.since(0).store(tx);
+        }
+        HistoryLog.note(tx, 0, 0);
+        List<Step> steps = new ArrayList<>();
+        for (HistoryCommand.RollBack.Key key : command.keys()) {
+            KeyAsOf state = KeyAsOf.of(tx.file(), key.key(), moment, logged);
+            state.action(row -> row.value().lock().holds(tx))
+                    .map(action -> state.position() > command.position() ? Action.SKIPPED : action)
+                    .ifPresent(action -> {
+                        if (action != Action.SKIPPED && action != Action.GONE) {
+                            rollBack(tx, state, key.marker(), UNDO);
+                        }
+                        steps.add(state.step(action));
+                    });
+        }
+        return new Outcome.RolledBack(steps);
+    }
+
+    private static void rollBack(Transaction tx, KeyAsOf state, VersionId marker, long keep) {
+        for (VersionRow row : state.extra()) {
+            if (!row.value().lock().holds(tx)) {
+                HistoryBatches.setAside(tx, row, keep);
+                // The second site follows a renamed version to its other key by this origin.
+                (Renames.find(tx.file(), row.version()).isPresent() ? renaming(tx) : tx).record(Change.Kind.DELETE,
+                        row);
+            }
+        }
+        state.missing().forEach(row -> bringBack(tx, state.key(), row, keep));
+        StreamCommands.settle(tx, state.key());
+        Optional<VersionRow> current = VersionTable.narrow(tx.file(), state.key(), null);
+        if (state.object().isEmpty() && current.isPresent()) {
+            FormerTable.move(tx, current.get());
+            tx.record(Change.Kind.MARKER, FormerTable.mark(tx, state.key(), marker), current);
+        } else if (current.isPresent()
+                && !current.map(VersionRow::version).equals(state.current().map(VersionRow::version))) {
+            // Policies have not seen it for a while.
+            current.get().touched(tx).update(tx);
+        }
+        state.edit().ifPresent(before -> {
+            VersionRow row = VersionTable.narrow(tx.file(), state.key(), state.object().orElseThrow().version())
+                    .orElseThrow();
+            VersionTable.restore(tx, row, before);
+            tx.record(Change.Kind.ATTRIBUTES, row);
+        });
+    }
+
+    private static Transaction renaming(Transaction tx) {
+        return tx.by(new Origin(HistoryLog.ROLLBACK.by(), Origin.Way.COPY));
+    }
+
+    private static void bringBack(Transaction tx, ObjectKey key, VersionRow row, long keep) {
+        if (!row.value().named()) {
+            VersionTable.narrow(tx.file(), key, VersionId.NULL).ifPresent(other -> {
+                if (other.value().lock().holds(tx)) {
+                    throw new RuleBrokenException("a locked version holds the place of the null version", null);
+                }
+                HistoryBatches.setAside(tx, other, keep);
+                tx.record(Change.Kind.DELETE, other);
+            });
+        }
+        VersionRow back = row.touched(tx);
+        if (row.shelf() instanceof Shelf.Expired(long batch, var _)) {
+            back = ExpiryBrake.isOfRule(tx.file(), batch) ? row.staying(tx, tx.date().plus(EXEMPT)) : back;
+            ExpiredTable.takeOut(tx, row);
+            IntentTable.latest(tx.file(), row.version())
+                    .filter(intent -> intent.state() instanceof TransitionState.Committed
+                            && intent.cause().names(Cause.ByRequest.HISTORY))
+                    .ifPresent(release -> IntentTable.store(tx,
+                            IntentCommands.at(release, new TransitionState.Recalled())));
+        } else {
+            row.delete(tx);
+            renaming(tx).record(Change.Kind.DELETE, row);
+            StreamCommands.settle(tx, row.key());
+        }
+        back = back.on(Shelf.FORMER);
+        if (row.key().equals(key)) {
+            back.insert(tx);
+        } else {
+            back = back.renamed(tx, key, tx.stamp());
+            Renames.insert(tx, back,
+                    Renames.find(tx.file(), row.version()).map(Renames.Keys::origin).orElse(row.key()));
+        }
+        tx.record(back.isMarker() ? Change.Kind.MARKER : Change.Kind.PUT, back);
+    }
+
+    /**
+     * After a restore, a key whose current version never reached the target returns to its last version that did. A key that had none
+     * keeps the lost one, so that it is listed as lost.
+     */
+    static void fallBack(Transaction restore, VolumesAtHand volumes) {
+        Transaction tx = restore.by(HistoryLog.ROLLBACK);
+        ProtectionRow protection = ProtectionRow.of(tx);
+        if (protection.target() == null) {
+            return;
+        }
+        protection.published(null, null).store(tx);
+        Predicate<VersionRow> isLost = row -> row.value().placement() == Placement.LOCAL
+                && ContainerRefit.isLost(tx.file(), row.raw(), volumes);
+        List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0], PAGE);
+        while (!page.isEmpty()) {
+            for (UnprotectedTable.Entry entry : page) {
+                entry.row(tx.file()).filter(isLost).ifPresent(lost -> {
+                    entry.store(tx, "REPLACE", Standing.LOST);
+                    if (lost.current() && entry.time() > protection.since()) {
+                        lastReadable(tx, lost.key(), protection.since(), isLost)
+                                .ifPresent(state -> rollBack(tx, state, VersionId.NULL, VOLUMES_MAY_RETURN));
+                    }
+                });
+            }
+            page = UnprotectedTable.page(tx.file(), Standing.WAITING, page.getLast().time(), page.getLast().version(),
+                    PAGE);
+        }
+    }
+
+    private static Optional<KeyAsOf> lastReadable(Transaction tx, ObjectKey key, long since,
+            Predicate<VersionRow> isLost) {
+        return HistoryLog.after(tx.file(), key.utf8(), since).reversed().stream().map(event -> event.time() - 1)
+                .distinct()
+                .map(moment -> KeyAsOf.of(tx.file(), key, moment, true))
+                .filter(state -> state.object().filter(isLost).isEmpty()).findFirst()
+                // It takes no version away from another key, and hides no locked one.
+                .filter(state -> !state.gone() && state.object().isPresent()
+                        && state.missing().stream().allMatch(row -> row.shelf() instanceof Shelf.Expired)
+                        && state.extra().stream().noneMatch(row -> row.value().lock().holds(tx)));
+    }
+}

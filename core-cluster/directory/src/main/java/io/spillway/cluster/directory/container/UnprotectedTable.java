@@ -1,0 +1,127 @@
+package io.spillway.cluster.directory.container;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue.Standing;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.directory.HistoryCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.container.VersionRow.Placement;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+
+/** The queue of {@link ProtectionQueue}. A time of 0 marks a version that is older than any recovery point. */
+final class UnprotectedTable {
+    static final List<String> SCHEMA = List.of("""
+            CREATE TABLE unprotected (
+              version BLOB PRIMARY KEY, key BLOB NOT NULL, size INTEGER NOT NULL, time INTEGER NOT NULL,
+              standing INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
+            CREATE INDEX unprotected_time ON unprotected (standing, time)""");
+    /** Keys of one command: some tens of milliseconds. */
+    private static final int SEEDED_AT_ONCE = 500;
+
+    private UnprotectedTable() {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
+    record Entry(byte[] version, byte[] key, long size, long time) {
+        static Entry read(Row row) throws SQLException {
+            row.begin();
+            var entry = new Entry(row.bytes(1), row.bytes(2), row.number(3), row.number(4));
+            row.number(5);
+            row.require("unprotected", 6);
+            return entry;
+        }
+
+        void store(Transaction tx, String verb, Standing standing) {
+            tx.file().updateChecked(verb + " INTO unprotected VALUES (?,?,?,?,?,?)", version, key, size, time,
+                    standing.ordinal());
+        }
+
+        Optional<VersionRow> row(Database file) {
+            return VersionTable.kept(file, Ids.key(key), Ids.version(version));
+        }
+    }
+
+    /** Queues a version whose bytes are on the volumes alone, unless it is queued. */
+    static void add(Transaction tx, VersionRow row, long time) {
+        if (row.value().placement() == Placement.LOCAL) {
+            addLocal(tx, row, time);
+        }
+    }
+
+    /** The same with a version that has just lost its remote copy. */
+    static void addLocal(Transaction tx, VersionRow row, long time) {
+        if (ProtectionRow.of(tx).target() != null && tx.header().state == Header.State.OPEN && row.size() > 0) {
+            new Entry(row.raw(), row.utf8(), row.size(), time).store(tx, "INSERT OR IGNORE", Standing.WAITING);
+        }
+    }
+
+    static void remove(Transaction tx, byte[] version) {
+        if (ProtectionRow.of(tx).target() != null) {
+            tx.file().update("DELETE FROM unprotected WHERE version=?", version);
+        }
+    }
+
+    static void clear(Transaction tx) {
+        tx.file().update("DELETE FROM unprotected");
+    }
+
+    /** It goes by key, since a version that is replaced meanwhile changes its table but not its key. A rename queues its version. */
+    static Outcome seed(Transaction tx) {
+        ProtectionRow protection = ProtectionRow.of(tx);
+        byte[] from = protection.seed();
+        if (from != null) {
+            List<byte[]> keys = KeyAsOf.keys(tx.file(), List.of("version", "former", "expired"), from,
+                    KeyRange.BEHIND_ALL,
+                    SEEDED_AT_ONCE);
+            byte[] end = keys.size() < SEEDED_AT_ONCE ? KeyRange.BEHIND_ALL : Ids.next(keys.getLast());
+            Stream.of(VersionTable.narrow(tx.file(), from, end, Integer.MAX_VALUE),
+                    FormerTable.range(tx.file(), from, end, Integer.MAX_VALUE),
+                    ExpiredTable.range(tx.file(), from, end))
+                    .flatMap(List::stream).forEach(row -> add(tx, row, 0));
+            protection.seeded(keys.size() < SEEDED_AT_ONCE ? null : end).store(tx);
+        }
+        return new Outcome.Done();
+    }
+
+    static Outcome mark(Transaction tx, HistoryCommand.MarkUnprotected command) {
+        for (VersionId version : command.versions()) {
+            tx.file().one("SELECT * FROM unprotected WHERE version=?", Entry::read, Ids.raw(version))
+                    .map(entry -> command.standing() == Standing.WAITING
+                            ? new Entry(entry.version, entry.key, entry.size, tx.date().toEpochMilli())
+                            : entry)
+                    .ifPresent(entry -> entry.store(tx, "REPLACE", command.standing()));
+        }
+        return new Outcome.Done();
+    }
+
+    static Outcome dropCopies(Transaction tx, HistoryCommand.DropCopies command) {
+        for (Generation version : command.versions()) {
+            IntentCommands.generation(tx, version)
+                    .filter(row -> row.value().placement() == Placement.BOTH
+                            && !IntentTable.hasOpen(tx.file(), row.version()))
+                    .ifPresent(row -> Relocation.dropCopy(tx, row, command.graces()));
+        }
+        return new Outcome.Done();
+    }
+
+    static Optional<Long> oldest(Database file) {
+        return file.one("SELECT time FROM unprotected WHERE standing=0 ORDER BY time LIMIT 1", row -> row.number(1));
+    }
+
+    static List<Entry> page(Database file, Standing standing, long from, byte[] after, int limit) {
+        return file.all(
+                "SELECT * FROM unprotected WHERE standing=? AND (time, version)>(?,?) ORDER BY time, version LIMIT ?",
+                Entry::read, standing.ordinal(), from, after, limit);
+    }
+
+    static History.Amount total(Database file, Standing standing) {
+        return file.one("SELECT count(*), coalesce(sum(size),0) FROM unprotected WHERE standing=?",
+                row -> new History.Amount(row.number(1), row.number(2)), standing.ordinal()).orElseThrow();
+    }
+}

@@ -1,0 +1,162 @@
+package io.spillway.cluster.directory.engine;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.FileCommand.Handoff.Step;
+import io.spillway.cluster.directory.HistoryCommand;
+import io.spillway.cluster.directory.NamespaceCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.Section.Standing;
+import io.spillway.cluster.directory.container.ContainerReads;
+
+/** History and protection, over the container files. */
+public final class DirectoryHistory implements History, ProtectionQueue {
+    private static final int PAGE = 500;
+
+    private final DirectoryRouter router;
+    private final ContainerCreation containers;
+
+    DirectoryHistory(DirectoryRouter router, ContainerCreation containers) {
+        this.router = router;
+        this.containers = containers;
+    }
+
+    private Outcome.Applied apply(HistoryCommand command) throws ObjectStoreException {
+        Outcome outcome = router.propose(command);
+        if (outcome instanceof Outcome.Refused(Refusal.QuotaExceeded exceeded)) {
+            throw new ObjectStoreException.InsufficientStorage(exceeded.reason());
+        }
+        return outcome.applied();
+    }
+
+    @Override
+    public long registryPosition() {
+        return router.namespace().lastChange();
+    }
+
+    @Override
+    public void configure(ContainerRef bucket, Duration keep, Optional<String> target) throws ObjectStoreException {
+        apply(new HistoryCommand.ConfigureProtection(bucket, keep, target));
+    }
+
+    @Override
+    public State state(ContainerRef bucket) throws ObjectStoreException {
+        long passed = router.time().passed();
+        return router.read(bucket, reads -> reads.historyState(passed));
+    }
+
+    @Override
+    public Totals totals(ContainerRef bucket) throws ObjectStoreException {
+        return router.scan(bucket, ContainerReads::historyTotals);
+    }
+
+    @Override
+    public Steps differences(ContainerRef bucket, Instant moment, String prefix, Optional<ObjectKey> after)
+            throws ObjectStoreException {
+        return router.read(bucket,
+                reads -> reads.differences(moment, prefix, after, router.time().now(), router.time().passed()));
+    }
+
+    @Override
+    public List<Step> rollBack(ContainerRef bucket, Instant moment, long position, List<ObjectKey> keys)
+            throws ObjectStoreException {
+        return ((Outcome.RolledBack) apply(new HistoryCommand.RollBack(bucket, moment, position, keys.stream()
+                .map(key -> new HistoryCommand.RollBack.Key(key,
+                        VersionId.next(router.clock().millis(), ThreadLocalRandom.current())))
+                .toList()))).steps();
+    }
+
+    @Override
+    public Listing list(ContainerRef bucket, Instant moment, String folder, String after) throws ObjectStoreException {
+        return router.read(bucket, reads -> reads.listAsOf(moment, folder, after, router.time().passed()));
+    }
+
+    @Override
+    public List<Activity> activity(ContainerRef bucket, Instant from, Duration step) throws ObjectStoreException {
+        return router.read(bucket, reads -> reads.activity(from, step));
+    }
+
+    @Override
+    public void purge(ContainerRef bucket, Instant before) throws ObjectStoreException {
+        long ended;
+        do {
+            ended = ((Outcome.Moved) apply(new HistoryCommand.PurgeHistory(bucket, before))).versions();
+        } while (ended > 0);
+    }
+
+    @Override
+    public List<Candidates.ContainerEntry> deleted() {
+        return Stream.iterate(router.namespace().unsettled(Optional.empty(), PAGE), page -> !page.isEmpty(),
+                page -> router.namespace().unsettled(Optional.of(page.getLast().ref()), PAGE)).flatMap(List::stream)
+                .filter(entry -> entry.state() == ContainerEntry.State.DRAINING)
+                .sorted(Comparator.comparing(ContainerEntry::created).reversed())
+                .map(entry -> new Candidates.ContainerEntry(entry.ref(), entry.account(), entry.name())).toList();
+    }
+
+    @Override
+    public void reopen(ContainerRef bucket) throws ObjectStoreException {
+        Outcome.Applied _ = containers.begin(new NamespaceCommand.ReclaimName(bucket, false)).applied();
+    }
+
+    @Override
+    public void seed(ContainerRef bucket) throws ObjectStoreException {
+        apply(new HistoryCommand.SeedProtection(bucket));
+    }
+
+    @Override
+    public List<Queued> page(ContainerRef bucket, Standing standing, Instant from, Optional<VersionId> after, int limit)
+            throws ObjectStoreException {
+        return router.read(bucket, reads -> reads.unprotected(standing, from, after, limit));
+    }
+
+    @Override
+    public void mark(ContainerRef bucket, List<VersionId> versions, Standing standing) throws ObjectStoreException {
+        if (!versions.isEmpty()) {
+            apply(new HistoryCommand.MarkUnprotected(bucket, versions, standing));
+        }
+    }
+
+    @Override
+    public void publish(ContainerRef bucket, Progress before, Instant time) throws ObjectStoreException {
+        if (!before.seeding() && before.oldest().filter(Instant.EPOCH::equals).isEmpty()) {
+            apply(new HistoryCommand.PublishRecoveryPoint(bucket,
+                    before.oldest().map(oldest -> oldest.minusMillis(1)).filter(time::isAfter).orElse(time),
+                    Optional.of(before.mark()).filter(_ -> before.oldest().isEmpty())));
+        }
+    }
+
+    @Override
+    public Optional<Batch> unreleased(ContainerRef bucket, Instant before) throws ObjectStoreException {
+        return router.read(bucket, reads -> reads.unreleased(before));
+    }
+
+    @Override
+    public void released(ContainerRef bucket, long batch) throws ObjectStoreException {
+        apply(new HistoryCommand.NoteReleased(bucket, batch));
+    }
+
+    @Override
+    public void dropCopies(ContainerRef bucket, List<Generation> versions) throws ObjectStoreException {
+        for (int from = 0; from < versions.size(); from += MAX_KEYS) {
+            apply(new HistoryCommand.DropCopies(bucket,
+                    versions.subList(from, Math.min(versions.size(), from + MAX_KEYS)),
+                    router.settings().graces()));
+        }
+    }
+}
