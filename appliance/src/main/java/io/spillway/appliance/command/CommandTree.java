@@ -36,6 +36,9 @@ import io.spillway.cli.data.UsageCommand;
 import io.spillway.cli.data.WebhookCommand;
 import io.spillway.cli.job.ActivityCommand;
 import io.spillway.cli.job.JobCommand;
+import io.spillway.cli.protect.HistoryCommand;
+import io.spillway.cli.protect.ProtectionCommand;
+import io.spillway.cli.protect.RollbackCommand;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.tiering.BackupCommand;
 import io.spillway.cli.tiering.CacheCommand;
@@ -75,6 +78,9 @@ final class CommandTree {
                             new Branch("import", ImportCommand::new),
                             new Branch("export", ExportCommand::new),
                             new Branch("mount", MountCommand::new),
+                            new Branch("protection", ProtectionCommand::new),
+                            new Branch("history", HistoryCommand::new),
+                            new Branch("rollback", RollbackCommand::new),
                             new Branch("salvage", SalvageCommand::new)),
                     new Branch("object", ObjectNoun::new,
                             new Branch("explain", ExplainCommand::new),

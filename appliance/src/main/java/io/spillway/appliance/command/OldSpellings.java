@@ -41,6 +41,7 @@ final class OldSpellings {
             recovery renew = key recovery rotate
             recovery = key recovery
             restore = backup restore
+            rollback = bucket rollback
             salvage = bucket salvage
             search = object search
             site move = site set-endpoint

@@ -42,6 +42,7 @@ import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.statistics.Statistics;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tiering.activity.TransferActivity;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.CostEstimates;
@@ -63,7 +64,7 @@ public final class Appliance implements AutoCloseable {
             ClusterNode.class, UsageCounter.class, SealedAccessKeys.class, AdminKeys.class, MasterKeyRotation.class,
             ReadCache.class, ServiceAlarms.class, MountMonitor.class,
             PolicyScheduler.class, PolicyPlans.class, CostEstimates.class, Insights.class, BackupScheduler.class,
-            EvacuationJobs.class, Webhooks.class, Alerts.class,
+            EvacuationJobs.class, RollbackJobs.class, Webhooks.class, Alerts.class,
             TransferRequests.class, TransferActivity.class,
             SiteHistory.class, Statistics.class, Invoker.class);
     private static final List<Class<?>> PORTS = List.of(S3Gateway.class, SwiftFactory.SwiftPort.class,
@@ -90,6 +91,7 @@ public final class Appliance implements AutoCloseable {
         context.getBean(PolicyScheduler.class).start();
         context.getBean(BackupScheduler.class).start();
         context.getBean(EvacuationJobs.class).start();
+        context.getBean(RollbackJobs.class).start();
         context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
         context.getBean(TransferRequests.class).jobs().start();
         context.getBean(FunctionTriggers.class).start();

@@ -23,6 +23,7 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.engine.TieringPorts;
 import io.spillway.tier.engine.TieringTools;
 import io.spillway.tier.fault.Failpoints;
+import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tier.restore.TargetRemains;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tiering.activity.TransferActivity;
@@ -95,13 +96,15 @@ final class TieringFactory {
         var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
                 new TieringTools(clock, random, Failpoints.NONE)));
         targets.checkKeys(engine.alarmBook());
+        cluster.verification().refetchBy(engine.protector().copies()::refetch);
         return engine;
     }
 
     private static TieringPorts.Directory rows(DirectoryEngine view, Transitions transitions) {
         return new TieringPorts.Directory(transitions, view.candidates(), view.metachunks(), view.garbage(),
                 view.expiry(),
-                view.remoteObjects(), view.backups(), view.namespaceBackups(), view.texts(), view::time, view.levels());
+                view.remoteObjects(), view.backups(), view.namespaceBackups(), view.texts(), view::time, view.levels(),
+                view.history(), view.history());
     }
 
     @Singleton
@@ -120,6 +123,14 @@ final class TieringFactory {
                 new BackupSchedule(directory.texts(), configuration.tier().backupInterval(), clock),
                 new RestoreCheck(engine, open, keys, directory.texts(), directory.levels()), directory::settingsStamp,
                 new JobRunner.Host(new JobHistory(directory.texts(), directory.levels()), engine::isOurTurn, clock)));
+    }
+
+    @Singleton
+    RollbackJobs rollbacks(TieringEngine engine) {
+        return shutdown.add("rollbacks",
+                new RollbackJobs(directory.history(), directory.candidates(), cluster.localChunks(),
+                        cluster.rewrites()::copyOnTop, directory.levels(),
+                        new JobRunner.Host(directory.texts(), engine::isOurTurn, clock), random));
     }
 
     @Singleton

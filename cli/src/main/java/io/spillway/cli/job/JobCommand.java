@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "job", description = {"Shows and controls long-running work.",
-        "Jobs are imports, exports, recalls, policy runs, evacuations, audits, backups, salvages, function batches, bucket moves,"
+        "Jobs are imports, exports, recalls, rollbacks, policy runs, evacuations, audits, backups, salvages, function batches, bucket moves,"
                 + " and the upkeep jobs repair, verify, balance and encrypt."}, footer = {"%nExamples:",
                         "  spillway job list", "  spillway job pause repair", "  spillway job wait evacuation:old"})
 public final class JobCommand extends ConsoleCommand {
@@ -36,7 +36,7 @@ public final class JobCommand extends ConsoleCommand {
     @Command(description = "Lists the open jobs and the last finished ones.", footer = {"%nExamples:",
             "  spillway job list", "  spillway job list --kind import"})
     int list(
-            @Option(names = "--kind", paramLabel = "KIND", description = "Only audit, backup, batch, evacuation, export, import, move, policy, recall, salvage or upkeep.") Optional<String> kind,
+            @Option(names = "--kind", paramLabel = "KIND", description = "Only audit, backup, batch, cleanup, evacuation, export, import, move, policy, recall, refetch, rollback, salvage or upkeep.") Optional<String> kind,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, JobCalls.list(kind.map(one -> Map.of("kind", one)).orElse(Map.of())),
                 JobReport::list);

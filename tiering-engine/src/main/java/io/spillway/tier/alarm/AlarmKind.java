@@ -112,6 +112,11 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
                     "$1$2 serves objects that functions would redact or refuse", "Keep clients away from it until it is upgraded"),
             new AlarmKind(CRITICAL, "copy of (bucket .+)", "/sites",
                     "an object of $1 cannot be read at this site", "Upload it again at the primary"),
+            // Protection.
+            new AlarmKind(CRITICAL, "protection of (bucket (\\S+))", "/protection/$2",
+                    "the recovery point of $1 is behind: losing this site would lose its newer writes", "Check the target and the line to it"),
+            new AlarmKind(CRITICAL, "changes in (bucket (\\S+))", "/protection/$2",
+                    "$1 had an unusual wave of overwrites or deletes", "If nobody meant it, revoke the access key and roll the bucket back"),
             // Jobs and deliveries.
             new AlarmKind(WARNING, "transfer (\\S+)", "/transfers/$1",
                     "$0 is blocked", "Correct the cause; it resumes automatically"),

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
+import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.registry.KeptTexts;
@@ -34,4 +35,4 @@ public record AuditPorts(RemoteObjects objects, Candidates candidates, Transitio
         TargetCircuitBreaker breaker, AlarmBook alarms,
         ArchiveRestores restores, TargetWatch watch,
         ClusterId cluster, Path scratch, KeptTexts texts, BooleanSupplier ourTurn, InstantSource time,
-        RandomGenerator random) {}
+        RandomGenerator random, ProtectionQueue queue) {}

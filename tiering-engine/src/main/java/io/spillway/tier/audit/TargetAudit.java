@@ -25,6 +25,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Grade;
@@ -41,6 +42,8 @@ import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
+import io.spillway.tier.protect.CopyJobs;
+import io.spillway.tier.protect.CopyWalk;
 import io.spillway.tier.target.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -408,6 +411,7 @@ final class TargetAudit {
         }
         if (!wrong.isEmpty()) {
             moveAnew(container, wrong);
+            copyAgain(container, wrong);
         }
     }
 
@@ -426,6 +430,21 @@ final class TargetAudit {
             }
             page = ports.transitions().open(container, Optional.of(page.getLast().id()), INTENTS);
         }
+    }
+
+    /** Protected objects whose copy is missing or wrong are copied again, if their local bytes are intact. */
+    private void copyAgain(ContainerRef container, Set<String> wrong) throws ObjectStoreException {
+        CopyWalk.each(ports.candidates(), container, copied -> {
+            List<Generation> damaged = new ArrayList<>();
+            for (Generation version : copied) {
+                if (ports.objects().holding(container, version.version())
+                        .filter(held -> wrong.contains(held.object().key())).isPresent()) {
+                    damaged.add(version);
+                }
+            }
+            CopyJobs.dropIfIntact(ports.chunks(), ports.queue(), container, damaged)
+                    .forEach(version -> state.add(Figure.MOVED_ANEW, version.key().value()));
+        });
     }
 
     private Instant now() {

@@ -120,7 +120,8 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 directory.garbage(), directory.metachunks(), ports.store().objects(), ports.store().chunks(), journal,
                 ports.targets(), breaker, alarms, restores, watch,
                 node.cluster(),
-                node.scratch(), directory.texts(), node.turn()::isOurs, directory.time(), tools.random()),
+                node.scratch(), directory.texts(), node.turn()::isOurs, directory.time(), tools.random(),
+                directory.queue()),
                 settings.audit(),
                 settings.move().longestUpload());
         return new EngineParts(alarms, breaker, journal, moves, recalls, backups, releaser, collector, gate, relief,

@@ -26,6 +26,7 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.policy.Policy;
@@ -40,6 +41,8 @@ import io.spillway.tier.backup.BackupsAfterMoves;
 import io.spillway.tier.backup.FullBackup;
 import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.protect.ProtectionPorts;
+import io.spillway.tier.protect.Protector;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.retention.RetentionGaps;
@@ -70,6 +73,7 @@ public final class TieringEngine implements AutoCloseable {
     private final TransitionScheduler transitions;
     private final GroupEngines engines;
     private final GroupRuns runs;
+    private final Protector protector;
     private final Semaphore wake = new Semaphore(0);
     private final AtomicReference<Optional<Epoch>> epoch = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
@@ -87,6 +91,11 @@ public final class TieringEngine implements AutoCloseable {
                 parts.resting(), parts.gate(), parts.evacuator(), parts.clients(), parts.breaker(),
                 settings.parallelMoves(), wake::release);
         this.engines = new GroupEngines(ports, parts, transitions, wake::release);
+        var rows = ports.directory();
+        this.protector = new Protector(new ProtectionPorts(rows.history(), rows.queue(), rows.candidates(),
+                ports.led().candidates(), rows.transitions(), rows.backups(), rows.texts(), rows.levels(),
+                ports.store().chunks(), ports.targets(), ports.policies(), ports.node().turn(), parts.journal(),
+                parts.backups(), parts.breaker(), parts.alarms(), tools.clock(), wake::release), transitions::start);
         this.runs = new GroupRuns(ports, parts, engines::releasedElsewhere, wake::release, () -> closed);
     }
 
@@ -105,12 +114,16 @@ public final class TieringEngine implements AutoCloseable {
                 PeriodicTask.diskBound("tiering-garbage", interval, onLeader(this::beginToCollect)),
                 PeriodicTask.of("tiering-restores", interval, onLeader(this::checkRestores).onlyIf(this::isOurTurn)),
                 PeriodicTask.of("tiering-groups", Duration.ofSeconds(1), engines::coordinate),
+                PeriodicTask.of("protection", Duration.ofSeconds(1), protector::look),
+                PeriodicTask.of("protection-jobs", interval,
+                        onLeader(protector.copies()::look).onlyIf(this::isOurTurn)),
                 PeriodicTask.of("tiering-copies", interval, onLeader(parts.copies()::lookAgain)),
                 PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.EVERY, this::backUpMovedChunks),
                 PeriodicTask.of("tiering-retention", interval, onLeader(parts.retention()::look)));
         tasks.forEach(PeriodicTask::startNow);
         parts.jobs().start();
         parts.auditor().jobs().start();
+        protector.copies().start();
     }
 
     /** Looks once at all open work, and begins what can be done. */
@@ -340,6 +353,10 @@ public final class TieringEngine implements AutoCloseable {
         return ports.directory().expiry();
     }
 
+    public RemoteObjects remoteObjects() {
+        return ports.directory().objects();
+    }
+
     /** What another site has of the objects here. */
     public SiteCopies copies() {
         return ports.copies();
@@ -353,6 +370,10 @@ public final class TieringEngine implements AutoCloseable {
     /** The restores of bytes in archive classes. */
     public ArchiveRestores restores() {
         return parts.restores();
+    }
+
+    public Protector protector() {
+        return protector;
     }
 
     /** Audits the targets; what is asked of it is done in the background. */
@@ -376,6 +397,7 @@ public final class TieringEngine implements AutoCloseable {
         try {
             tasks.forEach(PeriodicTask::close);
             PeriodicTask.drain(tasks, CLOSING);
+            protector.close();
             parts.collector().end(CLOSING);
             parts.jobs().close();
             parts.auditor().jobs().close();

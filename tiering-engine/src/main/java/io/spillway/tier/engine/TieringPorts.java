@@ -5,6 +5,8 @@ import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.registry.KeptTexts;
@@ -41,7 +43,7 @@ public record TieringPorts(Directory directory, Store store, Targets targets, Po
     public record Directory(Transitions transitions, Candidates candidates, Metachunks metachunks, Garbage garbage,
             Expiry expiry, RemoteObjects objects,
             ContainerBackups backups, NamespaceBackups namespace, KeptTexts texts,
-            InstantSource time, FormatLevels levels) {}
+            InstantSource time, FormatLevels levels, History history, ProtectionQueue queue) {}
 
     /**
      * The bytes on volumes.

@@ -163,11 +163,14 @@ public final class Evacuator {
     private void plan(Walk walk, HeldVersions.Page page, String from, Target to) throws ObjectStoreException {
         ContainerEntry container = page.container();
         List<Generation> there = new ArrayList<>();
+        List<Generation> copies = new ArrayList<>();
         List<Intent> planned = new ArrayList<>();
         for (Candidate candidate : page.versions()) {
             if (candidate.target().equals(Optional.of(from))) {
                 if (!candidate.local() && !candidate.intended()) {
                     there.add(candidate.generation());
+                } else if (candidate.hasCopy()) {
+                    copies.add(candidate.generation());
                 } else if (candidate.local()) {
                     fromHere(container, candidate.generation(), to, walk.cause).ifPresent(planned::add);
                 }
@@ -176,6 +179,10 @@ public final class Evacuator {
         if (!there.isEmpty()) {
             planned.addAll(journal.plan(container.ref(), there, walk.cause, new Movement.Tier(to.name(),
                     to.fingerprint(), to.storageClass(), Duration.ZERO, Optional.of(from))));
+        }
+        if (!copies.isEmpty()) {
+            planned.addAll(journal.plan(container.ref(), copies, walk.cause,
+                    Movement.Tier.copy(to.name(), to.fingerprint(), to.storageClass())));
         }
         planned.stream().findFirst().ifPresent(walk.marks::add);
         walk.planned += planned.size();

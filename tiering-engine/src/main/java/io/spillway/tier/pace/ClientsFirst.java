@@ -23,6 +23,7 @@ import io.spillway.tier.pack.PackContent;
  * latency ({@link AdaptiveRate}).
  */
 public final class ClientsFirst {
+    private static final ScopedValue<Boolean> FULL_SPEED = ScopedValue.newInstance();
     /** For engines that share the store with nobody. */
     public static final ClientsFirst NOBODY = new ClientsFirst(() -> false, 1);
     private static final Duration LOOK = Duration.ofMillis(100);
@@ -163,6 +164,9 @@ public final class ClientsFirst {
      * @param patience after which nobody rests any more, so that a very large object arrives in time
      */
     public PackContent gently(PackContent content, Duration patience) {
+        if (FULL_SPEED.isBound()) {
+            return content;
+        }
         long end = System.nanoTime() + patience.toNanos();
         return offset -> new FilterInputStream(content.open(offset)) {
             private int read;
@@ -211,4 +215,8 @@ public final class ClientsFirst {
         }
     }
 
+    /** Runs an upload that must keep up with the clients, and so does not give way to them. */
+    public static <T> T atFullSpeed(Supplier<T> upload) {
+        return ScopedValue.where(FULL_SPEED, true).call(upload::get);
+    }
 }

@@ -279,10 +279,10 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     private static boolean isToMove(Candidate candidate, Action action) {
         return switch (action) {
             case Action.Tier tier -> candidate.generation().length() > 0
-                    && candidate.target().filter(tier.target()::equals).isEmpty();
+                    && candidate.tieredTo().filter(tier.target()::equals).isEmpty();
             case Action.Store(String wanted) -> candidate.storagePolicy().filter(has -> !has.value().equals(wanted))
                     .isPresent();
-            case Action.Recall _ -> candidate.target().isPresent();
+            case Action.Recall _ -> candidate.tieredTo().isPresent();
             case Action.Expire _ -> true;
             case Action.Hold _,Action.Leave _ -> false;
         };

@@ -73,7 +73,8 @@ public final class RecallRequests {
         long coming = 0;
         for (Generation version : versions) {
             Optional<Candidate> candidate = candidates.exact(container, version.key(), version.version());
-            Optional<String> target = candidate.filter(found -> !found.intended()).flatMap(Candidate::target);
+            Optional<String> target = candidate.filter(found -> !found.intended() && !found.local())
+                    .flatMap(Candidate::target);
             // A restore is asked for right after its plan, before the driver does so at the default speed.
             if (target.isPresent() && !recaller.mayNeedRestore(container, version)) {
                 remote.computeIfAbsent(target.get(), _ -> new ArrayList<>()).add(candidate.orElseThrow().generation());
@@ -100,6 +101,10 @@ public final class RecallRequests {
         }
         if (candidate.get().target().isEmpty()) {
             return chunks.isLost(container, candidate.get().generation()) ? Answer.LOST : Answer.LOCAL;
+        }
+        if (candidate.get().local()) {
+            // Its remote copy protects it.
+            return Answer.LOCAL;
         }
         return fetch(container, candidate.get().generation(), candidate.get().target().get(), cause, speed);
     }

@@ -105,7 +105,7 @@ public final class RecallWalk {
 
     private static List<Found> found(RecallSelection selection, List<Candidate> page) {
         return page.stream()
-                .filter(object -> object.target().isPresent() && isMeant(selection, object))
+                .filter(object -> object.tieredTo().isPresent() && isMeant(selection, object))
                 .map(object -> new Found(object.generation(), object.target().orElseThrow(), object.local(),
                         object.stays()))
                 .toList();
@@ -113,7 +113,7 @@ public final class RecallWalk {
 
     private static List<Generation> staying(RecallJob job, List<Candidate> page) {
         return page.stream()
-                .filter(object -> job.selection().staying() && object.target().isEmpty()
+                .filter(object -> job.selection().staying() && object.tieredTo().isEmpty()
                         && isMeant(job.selection(), object) && object.stays()
                                 .filter(until -> until.isAfter(job.begun()) && !until.equals(job.stays())).isPresent())
                 .map(Candidate::generation).toList();

@@ -24,7 +24,7 @@ import io.spillway.cluster.api.transition.Transitions;
  */
 public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp, long recalled) {
     /** The stored reason of a move that a recall has ended. */
-    public static final String RECALLED = "recalled by request";
+    public static final String RECALLED = TransitionState.Abandoned.RECALLED;
     /** The beginning of that reason if the move met the recall's stay first. */
     static final String STAYS = "somebody recalled the object";
     /** Before anything has been counted. */

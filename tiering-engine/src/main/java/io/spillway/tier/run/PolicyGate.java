@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
@@ -58,6 +59,8 @@ public final class PolicyGate implements CommitGate {
                 intents.stream().map(intent -> intent.generation().key()).toList());
         // As many as there are rules that have planned these intents: one, for those of a pack.
         Map<Cause.ByRule, Optional<PolicyVersion>> asked = new HashMap<>();
+        Optional<PolicyVersion> holder = container.filter(_ -> intents.getFirst().cause() instanceof Cause.ByRequest)
+                .flatMap(entry -> versions.governing(entry.account().value(), entry.name().value()));
         for (int i = 0; i < intents.size(); i++) {
             Intent intent = intents.get(i);
             if (intent.cause() instanceof Cause.ByRule rule) {
@@ -65,9 +68,23 @@ public final class PolicyGate implements CommitGate {
                         current.get(i).filter(found -> found.generation().equals(intent.generation())),
                         asked.computeIfAbsent(rule, _ -> versions.newest(rule.policy())))
                         .ifPresent(reason -> objections.put(intent, reason));
+            } else if (container.isPresent() && (intent.cause().names(Cause.ByRequest.PROTECT)
+                    || intent.cause().names(Cause.ByRequest.FIRST_COPY))) {
+                if (holder.isPresent() && current.get(i).filter(found -> found.generation().equals(intent.generation()))
+                        .filter(isHeld(holder.get(), container.get(), clock.instant())).isPresent()) {
+                    objections.put(intent, "policy " + holder.get().policy().name() + " now holds this version");
+                }
             }
         }
         return objections;
+    }
+
+    /** Whether a hold keeps a version on the premises. */
+    public static Predicate<Candidate> isHeld(PolicyVersion version, ContainerEntry container, Instant now) {
+        return version.policy().rules().stream().noneMatch(Rule::isHold)
+                ? _ -> false
+                : candidate -> Evaluator.evaluate(version, ObjectFacts.of(container, candidate), now).action()
+                        .filter(Action.Hold.class::isInstance).isPresent();
     }
 
     /**

@@ -338,7 +338,7 @@ public final class PolicyRun {
         Optional<Movement> movement = switch (verdict.then()) {
             case Action.Hold _,Action.Leave _,Action.Expire _,Action.Store _ -> Optional.empty();
             case Action.Tier tier -> tier(candidate, tier, makesRoom(verdict.rule()));
-            case Action.Recall _ -> candidate.target().map(Movement.Recall::new);
+            case Action.Recall _ -> candidate.tieredTo().map(Movement.Recall::new);
         };
         if (movement.isEmpty() || candidate.intended()) {
             return Optional.empty();
@@ -373,8 +373,8 @@ public final class PolicyRun {
      * time.
      */
     private Optional<Movement> tier(Candidate candidate, Action.Tier tier, boolean makesRoom) {
-        if (candidate.generation().length() == 0 || candidate.target().filter(tier.target()::equals).isPresent()
-                || candidate.target().isPresent() && (makesRoom || candidate.local())
+        if (candidate.generation().length() == 0 || candidate.tieredTo().filter(tier.target()::equals).isPresent()
+                || candidate.tieredTo().isPresent() && (makesRoom || candidate.local())
                 || candidate.stays().filter(request.instant()::isBefore).isPresent()) {
             return Optional.empty();
         }
@@ -392,7 +392,7 @@ public final class PolicyRun {
                             + " cannot be written to, so objects for it are not planned; see: spillway target list");
         }
         return target.map(open -> new Movement.Tier(open.name(), open.fingerprint(), open.storageClass(),
-                tier.keepLocal(), candidate.target()));
+                tier.keepLocal(), candidate.tieredTo()));
     }
 
     private void hindered(String reason) {

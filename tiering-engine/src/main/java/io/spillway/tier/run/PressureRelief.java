@@ -218,7 +218,7 @@ public final class PressureRelief {
         List<Candidate> page = candidates.page(container.ref(), filter, after, OBJECTS);
         while (!page.isEmpty()) {
             for (Candidate candidate : page) {
-                boolean movable = candidate.target().isEmpty() && !candidate.intended()
+                boolean movable = candidate.tieredTo().isEmpty() && !candidate.intended()
                         && candidate.stays().filter(pressed.instant()::isBefore).isEmpty();
                 Facts facts = ObjectFacts.of(container, candidate);
                 if (movable && Evaluator.evaluate(pressed.policy(), facts,

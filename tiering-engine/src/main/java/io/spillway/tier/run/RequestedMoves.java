@@ -38,7 +38,7 @@ public record RequestedMoves(Candidates candidates, Transitions transitions, Int
             throws ObjectStoreException {
         Optional<Candidate> found = candidates.exact(container.ref(), key, version);
         if (found.isEmpty() || found.get().generation().length() == 0
-                || found.get().target().equals(Optional.of(target)) || isKeptLocal(container, found.get(), now)) {
+                || found.get().tieredTo().equals(Optional.of(target)) || isKeptLocal(container, found.get(), now)) {
             return;
         }
         Candidate candidate = found.get();
@@ -59,7 +59,7 @@ public record RequestedMoves(Candidates candidates, Transitions transitions, Int
         Cause cause = new Cause.ByRequest(REQUEST, now.truncatedTo(ChronoUnit.HOURS));
         journal.planAtOnce(container.ref(), candidate.generation(), cause,
                 new Movement.Tier(open.name(), open.fingerprint(), open.storageClass(), Duration.ZERO,
-                        candidate.target()));
+                        candidate.tieredTo()));
     }
 
     private boolean isKeptLocal(ContainerEntry container, Candidate candidate, Instant now) {

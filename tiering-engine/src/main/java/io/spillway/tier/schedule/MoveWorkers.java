@@ -55,12 +55,13 @@ final class MoveWorkers {
         Progress drive(List<Intent> batch, Runnable partDone);
     }
 
-    /** From one place to another, each a target or, if empty, the local volumes. Either may hang. */
-    private record Way(Optional<String> from, Optional<String> to) {
+    /** From one place to another, each a target or, if empty, the local volumes. Either may hang. Copies of new writes wait for no bulk work. */
+    private record Way(Optional<String> from, Optional<String> to, boolean protects) {
         static Way of(Intent intent) {
             return switch (intent.movement()) {
-                case Movement.Tier tier -> new Way(tier.from(), Optional.of(tier.target()));
-                case Movement.Recall(String from) -> new Way(Optional.of(from), Optional.empty());
+                case Movement.Tier tier -> new Way(tier.from(), Optional.of(tier.target()),
+                        intent.cause().names(Intent.Cause.ByRequest.PROTECT));
+                case Movement.Recall(String from) -> new Way(Optional.of(from), Optional.empty(), false);
             };
         }
     }

@@ -139,6 +139,20 @@ public final class TransitionScheduler {
         }
     }
 
+    /** Starts planned moves now, instead of when a scan meets them. It waits for their slots, but not for their end. */
+    public void start(List<Intent> planned, Duration limit) throws InterruptedException {
+        var batcher = new MoveBatcher(moves::limits, moves::packs);
+        List<List<Intent>> batches = new ArrayList<>();
+        planned.forEach(intent -> batcher.add(intent).ifPresent(batches::add));
+        batches.addAll(batcher.rest());
+        long end = System.nanoTime() + limit.toNanos();
+        for (List<Intent> batch : batches) {
+            if (!closed) {
+                workers.start(batch, Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+            }
+        }
+    }
+
     /** Releases the local copies of committed moves under a prefix, without waiting for their grace period. */
     public void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
         List<Intent> page = transitions.open(container, Optional.empty(), EARLY_RELEASES);
@@ -241,6 +255,10 @@ public final class TransitionScheduler {
 
     private Progress drive(List<Intent> batch, Runnable partDone) {
         return switch (batch.getFirst().movement()) {
+            case Movement.Tier _ when batch.getFirst().cause().names(Cause.ByRequest.PROTECT) ->
+                gate.waits(batch.getFirst()).isPresent()
+                        ? new Progress.Waiting("its target's budget is used up")
+                        : ClientsFirst.atFullSpeed(() -> moves.drive(batch));
             case Movement.Tier _ -> {
                 clients.await(batch.size() > 1,
                         batch.stream().mapToLong(intent -> intent.generation().length()).sum(), partDone, () -> closed);

@@ -29,7 +29,7 @@ final class TestPorts {
         var engine = node.directory();
         return new TieringPorts.Directory(engine.transitions(), engine.candidates(), engine.metachunks(),
                 engine.garbage(), engine.expiry(), engine.remoteObjects(), engine.backups(), engine.namespaceBackups(),
-                engine.texts(), engine::time, engine.levels());
+                engine.texts(), engine::time, engine.levels(), engine.history(), engine.history());
     }
 
     /**
@@ -48,7 +48,7 @@ final class TestPorts {
                 damaged(RemoteObjects.class, whole.objects(), damaged),
                 failing(ContainerBackups.class, whole.backups(), "copyTo", large,
                         _ -> new ObjectStoreException.InsufficientStorage("it needs 5 bytes, and 4 are left")),
-                whole.namespace(), whole.texts(), whole.time(), whole.levels());
+                whole.namespace(), whole.texts(), whole.time(), whole.levels(), whole.history(), whole.queue());
     }
 
     private static Transitions counted(Transitions whole, AtomicInteger reads) {

@@ -1,0 +1,81 @@
+package io.spillway.admin;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.text.Plural;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a bucket would lose if this site were lost now, and how far back it can be rolled.
+ *
+ * @param state {@code current}: nothing; {@code trailing}: the writes since the recovery point; {@code behind}: the same, with an alarm;
+ *        {@code copying}: there is no recovery point yet; {@code unprotected}: no target protects it; {@code replica};
+ *        {@code deleted}; or {@code unknown}, if the bucket cannot be read
+ * @param recoveryPoint every write that was acknowledged before it can be restored, unless it is held or lost
+ * @param cause why it is behind
+ * @param waiting versions that have yet to reach the target
+ * @param held versions that a hold keeps on the premises
+ * @param lost versions whose bytes were lost before they reached the target
+ */
+@Serdeable
+public record ProtectionAnswer(String bucket, String state, @Nullable String target, @Nullable Instant recoveryPoint,
+        @Nullable String cause, Amount waiting, Amount held, Amount lost, @Nullable History history,
+        @Nullable Wave wave) {
+
+    @Serdeable
+    public record Amount(long versions, long bytes) {}
+
+    /**
+     * What clients have overwritten or deleted.
+     *
+     * @param since the earliest moment to which the bucket can be rolled back; absent if the history has been turned off
+     * @param local the part of {@code kept} that is still on the volumes
+     * @param monthlyCost of {@code kept} in the target; absent without a target or its price
+     */
+    @Serdeable
+    public record History(long seconds, @Nullable Instant since, Amount kept, Amount local,
+            @Nullable String monthlyCost) {}
+
+    /** Unusually many overwrites and deletes, which began just after {@code before}. */
+    @Serdeable
+    public record Wave(Instant before, String accessKey, long overwrites, long deletes) {}
+
+    /** The overwrites and deletes of one access key in one period. */
+    @Serdeable
+    public record Activity(Instant period, String accessKey, Instant first, long overwrites, long deletes) {}
+
+    /** A page of a folder as it was. The next page begins behind {@code next}. */
+    @Serdeable
+    public record Listing(List<Entry> entries, @Nullable String next) {}
+
+    /**
+     * An object, or a folder if it has no {@code version}.
+     *
+     * @param changed whether the key holds something else now, or nothing
+     */
+    @Serdeable
+    public record Entry(String key, @Nullable String version, long bytes, @Nullable Instant modified,
+            boolean changed) {}
+
+    /** The answer to the question, in a few words. */
+    public String wouldLose() {
+        String besides = held.versions == 0 ? "" : Plural.count(held.versions, "held object");
+        String writes = switch (state) {
+            case "current" -> besides.isEmpty() ? "nothing" : "";
+            case "trailing", "behind" -> recoveryPoint == null
+                    ? "all that is not tiered"
+                    : "writes since " + recoveryPoint.truncatedTo(ChronoUnit.SECONDS);
+            case "copying" -> "all that is not yet copied";
+            case "replica" -> "nothing that the primary has";
+            case "deleted" -> "its history";
+            case "unprotected" -> "all that is not tiered";
+            default -> "unknown";
+        };
+        return Stream.of(writes, besides).filter(part -> !part.isEmpty()).collect(Collectors.joining(", and "));
+    }
+}

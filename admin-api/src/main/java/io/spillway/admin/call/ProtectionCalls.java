@@ -1,0 +1,56 @@
+package io.spillway.admin.call;
+
+import java.time.Instant;
+import java.util.Map;
+
+import io.spillway.admin.Call;
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.RollbackAnswer;
+
+/** The calls for protection, history and rollback. */
+public final class ProtectionCalls {
+    private ProtectionCalls() {}
+
+    /** The buckets that have a history or a target, deleted ones among them. */
+    public static Call<ProtectionAnswer[]> list() {
+        return Call.get(ProtectionAnswer[].class, "/v1/protection");
+    }
+
+    public static Call<ProtectionAnswer> show(String bucket) {
+        return Call.get(ProtectionAnswer.class, "/v1/protection/%s", bucket);
+    }
+
+    /** @param query {@code from} and {@code step} */
+    public static Call<ProtectionAnswer.Activity[]> activity(String bucket, Map<String, ?> query) {
+        return Call.get(ProtectionAnswer.Activity[].class, "/v1/protection/%s/activity", bucket).with(query);
+    }
+
+    /** @param query {@code asOf}, and maybe {@code prefix} and {@code after} */
+    public static Call<ProtectionAnswer.Listing> objects(String bucket, Map<String, ?> query) {
+        return Call.get(ProtectionAnswer.Listing.class, "/v1/protection/%s/objects", bucket).with(query);
+    }
+
+    public static Call<ProtectionAnswer> purge(String bucket, Instant before) {
+        return Call.post(ProtectionAnswer.class, "/v1/protection/%s/purge", bucket)
+                .with(Map.of("before", before.toString()));
+    }
+
+    /** @param wanted {@code bucket} and {@code to}, and maybe {@code prefix} or {@code key} */
+    public static Call<RollbackAnswer> plan(Map<String, ?> wanted) {
+        return Call.post(RollbackAnswer.class, "/v1/rollbacks").with(wanted);
+    }
+
+    public static Call<RollbackAnswer> rollback(String id) {
+        return Call.get(RollbackAnswer.class, "/v1/rollbacks/%s", id);
+    }
+
+    /** Starts a rollback whose plan is ready. */
+    public static Call<RollbackAnswer> start(String id) {
+        return Call.post(RollbackAnswer.class, "/v1/rollbacks/%s/resume", id);
+    }
+
+    /** Cancels a rollback, and forgets it if it was only planned. */
+    public static Call<RollbackAnswer> cancel(String id) {
+        return Call.post(RollbackAnswer.class, "/v1/rollbacks/%s/cancel", id);
+    }
+}

@@ -1,0 +1,57 @@
+package io.spillway.appliance.job;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.protect.CopyJobs;
+import io.spillway.tier.protect.Rollback;
+import io.spillway.tier.protect.RollbackJobs;
+import jakarta.inject.Singleton;
+
+/** Rollbacks, and the jobs on protecting copies. */
+@Singleton
+record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements JobSource {
+    @Override
+    public List<String> kinds() {
+        return List.of("rollback", "refetch", "cleanup");
+    }
+
+    @Override
+    public List<JobView> list(NamespaceName namespace) {
+        return Stream.concat(
+                rollbacks.list().stream().filter(job -> namespace.contains(job.selection().bucket().value()))
+                        .map(this::view),
+                engine.protector().copies().list().stream().filter(job -> namespace.contains(job.bucket().value()))
+                        .map(this::view))
+                .toList();
+    }
+
+    private JobView view(Rollback job) {
+        Rollback.Selection what = job.selection();
+        String title = what.bucket().local()
+                + (what.prefix().isEmpty() ? "" : (what.exact() ? ", key " : ", prefix ") + Shell.quote(what.prefix()))
+                + " to "
+                + what.moment();
+        return JobView.of(rollbacks, job, job.id(), "rollback", title).done(job.done().changes(), "key")
+                .of(job.planned().changes())
+                .failures(job.done().count(History.Action.GONE), "keys whose earlier content no longer exists")
+                .failures(job.done().count(History.Action.SKIPPED), "keys that clients wrote after the plan")
+                .findings(job.started().map(time -> "to undo it, roll back to " + time).stream().toList());
+    }
+
+    private JobView view(CopyJobs.Job job) {
+        String kind = JobView.name(job.kind());
+        boolean fetches = job.kind() == CopyJobs.Kind.REFETCH;
+        return JobView.of(engine.protector().copies(), job, kind + ":" + job.bucket().local(), kind,
+                (fetches ? "local copies of " : "protecting copies of ") + job.bucket().local())
+                .done(job.seen(), "object")
+                .failures(job.failed(),
+                        fetches
+                                ? "objects that could not be fetched"
+                                : "copies that stay, because the local one is damaged");
+    }
+}

@@ -1,0 +1,132 @@
+package io.spillway.appliance.protect;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.admin.Parameter;
+import io.spillway.appliance.admin.RequestNamespace;
+import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.protect.RollbackJobs;
+import org.jspecify.annotations.Nullable;
+
+/** Recovery points, and the history of overwrites and deletes. */
+@Controller("/v1/protection")
+@ExecuteOn(TaskExecutors.BLOCKING)
+class ProtectionController {
+    private static final Duration DAY = Duration.ofDays(1);
+    /** A chart has no room for more. */
+    private static final int MAX_PERIODS = 2000;
+
+    private final ProtectionReport report;
+    private final RollbackJobs rollbacks;
+    private final History history;
+    private final Clock clock;
+
+    ProtectionController(ProtectionReport report, RollbackJobs rollbacks, TieringEngine engine, Clock clock) {
+        this.report = report;
+        this.rollbacks = rollbacks;
+        this.history = engine.protector().history();
+        this.clock = clock;
+    }
+
+    /** The buckets that have a history or a target, and what each would lose with this site. */
+    @Get
+    @Needs(Role.VIEWER)
+    List<ProtectionAnswer> list() throws ObjectStoreException {
+        return report.list(RequestNamespace::contains);
+    }
+
+    /** One bucket, protected or not. */
+    @Get("/{bucket}")
+    @Needs(Role.VIEWER)
+    ProtectionAnswer show(String bucket) throws ObjectStoreException {
+        return report.answer(find(bucket));
+    }
+
+    private ProtectionReport.Found find(String bucket) throws ObjectStoreException {
+        return report.find(RequestNamespace.bucket(bucket));
+    }
+
+    /** Overwrites and deletes by period and access key; by default those of the last day, in steps of ten minutes. */
+    @Get("/{bucket}/activity")
+    @Needs(Role.VIEWER)
+    List<ProtectionAnswer.Activity> activity(String bucket, @Nullable @QueryValue String from,
+            @Nullable @QueryValue String step) throws ObjectStoreException {
+        Instant first = Parameter.instant(from).orElse(clock.instant().minus(DAY));
+        Duration period = step == null ? Duration.ofMinutes(10) : Parameter.duration(step);
+        if (period.toMinutes() < 1 || Duration.between(first, clock.instant()).dividedBy(period) > MAX_PERIODS) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "the step is too short; write 1m or more, and so long that there are at most " + MAX_PERIODS
+                            + " periods");
+        }
+        return history.activity(find(bucket).bucket().ref(), first, period).stream()
+                .filter(row -> row.overwrites() + row.deletes() > 0)
+                .map(row -> new ProtectionAnswer.Activity(row.period(), row.by(),
+                        row.first(), row.overwrites(), row.deletes()))
+                .toList();
+    }
+
+    /** A page of the objects and folders that began with a prefix at a moment. */
+    @Get("/{bucket}/objects")
+    @Needs(Role.VIEWER)
+    ProtectionAnswer.Listing objects(String bucket, @Nullable @QueryValue String asOf,
+            @Nullable @QueryValue String prefix,
+            @Nullable @QueryValue String after) throws ObjectStoreException, JobRefusedException {
+        Instant moment = required(asOf, "asOf");
+        String folder = Objects.requireNonNullElse(prefix, "");
+        if (after != null && !after.startsWith(folder)) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "\"after\" is not the \"next\" of a page with this prefix");
+        }
+        Candidates.ContainerEntry found = find(bucket).bucket();
+        rollbacks.requireReach(found.ref(), found.name(), moment);
+        History.Listing page = history.list(found.ref(), moment, folder, Objects.requireNonNullElse(after, ""));
+        return new ProtectionAnswer.Listing(page.entries().stream().map(entry -> new ProtectionAnswer.Entry(entry.key(),
+                entry.version().map(version -> version.version().value()).orElse(null),
+                entry.version().map(Intent.Generation::length).orElse(0L), entry.modified().orElse(null),
+                entry.changed()))
+                .toList(), page.next().orElse(null));
+    }
+
+    static Instant required(@Nullable String time, String field) {
+        return Parameter.instant(time).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
+                "\"" + field + "\" is missing; write a time like 2026-12-24T18:00:00Z"));
+    }
+
+    /** Destroys what was overwritten or deleted before a time, also in deleted buckets of this name. */
+    @Post("/{bucket}/purge")
+    @Needs(Role.OPERATOR)
+    ProtectionAnswer purge(String bucket, @Body Purge purge) throws ObjectStoreException {
+        Instant before = required(purge.before(), "before");
+        ProtectionReport.Found found = find(bucket);
+        history.purge(found.bucket().ref(), before);
+        for (Candidates.ContainerEntry deleted : report.deleted(found.bucket().name())) {
+            history.purge(deleted.ref(), before);
+        }
+        return report.answer(found);
+    }
+
+    @Serdeable
+    record Purge(@Nullable String before) {}
+}

@@ -1,0 +1,139 @@
+package io.spillway.appliance.protect;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.tier.alarm.Alarm;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.protect.ProtectionAlarms;
+import io.spillway.tier.protect.Wave;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.recall.Recalls;
+import jakarta.inject.Singleton;
+
+/** Tells for each bucket what the loss of this site would cost, for the routes, the status and the metrics. It calls no target. */
+@Singleton
+public final class ProtectionReport {
+    private static final ProtectionAnswer.Amount NONE = new ProtectionAnswer.Amount(0, 0);
+
+    private final TieringEngine engine;
+    private final History history;
+    private final PolicyRegistry policies;
+    private final Recalls buckets;
+    private final Clock clock;
+
+    ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls buckets, Clock clock) {
+        this.engine = engine;
+        this.history = engine.protector().history();
+        this.policies = policies;
+        this.buckets = buckets;
+        this.clock = clock;
+    }
+
+    /** The buckets of the accounts that have a history or a target, by name; then the deleted ones whose history still holds versions. */
+    public List<ProtectionAnswer> list(Predicate<AccountName> accounts) throws ObjectStoreException {
+        List<ContainerEntry> listed = engine.protector().listed().stream()
+                .filter(bucket -> accounts.test(bucket.account())).toList();
+        if (listed.isEmpty()) {
+            return List.of();
+        }
+        Set<ContainerEntry> deleted = Set.copyOf(history.deleted());
+        Map<String, String> alarms = alarms();
+        return listed.stream()
+                .sorted(Comparator.<ContainerEntry, Boolean>comparing(deleted::contains)
+                        .thenComparing(bucket -> bucket.name().value()))
+                .map(bucket -> answer(bucket, deleted.contains(bucket), alarms))
+                .filter(answer -> answer.history() == null
+                        ? !answer.state().equals("deleted") && !answer.state().equals("unprotected")
+                        : !answer.state().equals("deleted") || answer.history().kept().versions() > 0)
+                .toList();
+    }
+
+    /** The bucket of this name, or else the one that was deleted last. */
+    Found find(ContainerName name) throws ObjectStoreException {
+        try {
+            return new Found(buckets.bucket(name), false);
+        } catch (ObjectStoreException.NoSuchContainer e) {
+            for (ContainerEntry bucket : deleted(name)) {
+                if (history.totals(bucket.ref()).kept().versions() > 0) {
+                    return new Found(bucket, true);
+                }
+            }
+            throw e;
+        }
+    }
+
+    List<ContainerEntry> deleted(ContainerName name) {
+        return history.deleted().stream().filter(bucket -> bucket.name().equals(name)).toList();
+    }
+
+    record Found(ContainerEntry bucket, boolean deleted) {}
+
+    ProtectionAnswer answer(Found found) {
+        return answer(found.bucket, found.deleted, alarms());
+    }
+
+    private Map<String, String> alarms() {
+        return engine.alarms().stream().collect(Collectors.toMap(Alarm::subject, Alarm::message, (one, _) -> one));
+    }
+
+    private ProtectionAnswer answer(ContainerEntry bucket, boolean deleted, Map<String, String> alarms) {
+        try {
+            // Taken first, so that a write during the look is after it.
+            Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+            History.State state = history.state(bucket.ref());
+            History.Totals totals = history.totals(bucket.ref());
+            Optional<Instant> point = state.progress().recoveryPoint().filter(_ -> !deleted);
+            String cause = alarms.get(ProtectionAlarms.behind(bucket.name()));
+            return new ProtectionAnswer(bucket.name().local(), deleted ? "deleted" : state(state, cause != null),
+                    state.target().map(NamespaceName::local).orElse(null),
+                    point.map(time -> time.isAfter(now) ? now : time).orElse(null), cause, amount(totals.waiting()),
+                    amount(totals.held()), amount(totals.lost()),
+                    state.since().isEmpty() && totals.kept().versions() == 0 ? null : history(state, totals),
+                    Wave.find(history, bucket.ref(), state, now)
+                            .map(wave -> new ProtectionAnswer.Wave(wave.before(), wave.by(),
+                                    wave.overwrites(), wave.deletes()))
+                            .orElse(null));
+        } catch (ObjectStoreException e) {
+            return new ProtectionAnswer(bucket.name().local(), "unknown", null, null, e.getMessage(), NONE, NONE, NONE,
+                    null, null);
+        }
+    }
+
+    private static String state(History.State state, boolean hasAlarm) {
+        if (!state.writing() || state.target().isEmpty()) {
+            return state.writing() ? "unprotected" : "replica";
+        }
+        Optional<Instant> point = state.progress().recoveryPoint();
+        return point.equals(Optional.of(Instant.MAX))
+                ? "current"
+                : hasAlarm ? "behind" : point.isEmpty() ? "copying" : "trailing";
+    }
+
+    private ProtectionAnswer.History history(History.State state, History.Totals totals) {
+        return new ProtectionAnswer.History(state.keep().toSeconds(), state.since().orElse(null), amount(totals.kept()),
+                amount(totals.local()), state.target().flatMap(policies::price)
+                        .map(price -> price.standing(totals.kept().versions(), totals.kept().bytes())
+                                .text(price.currency()))
+                        .orElse(null));
+    }
+
+    private static ProtectionAnswer.Amount amount(History.Amount amount) {
+        return new ProtectionAnswer.Amount(amount.versions(), amount.bytes());
+    }
+}

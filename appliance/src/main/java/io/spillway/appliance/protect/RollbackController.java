@@ -1,0 +1,148 @@
+package io.spillway.appliance.protect;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.exceptions.HttpStatusException;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.RollbackAnswer;
+import io.spillway.appliance.admin.AccessFilter.Needs;
+import io.spillway.appliance.admin.Parameter;
+import io.spillway.appliance.admin.RequestNamespace;
+import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.History.Action;
+import io.spillway.cluster.api.job.JobAction;
+import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.policy.price.Tariff;
+import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.protect.Rollback;
+import io.spillway.tier.protect.RollbackJobs;
+import io.spillway.tiering.policy.PolicyRegistry;
+import org.jspecify.annotations.Nullable;
+
+/** Rollbacks: each is planned first, and starts when it is resumed. */
+@Controller("/v1/rollbacks")
+@ExecuteOn(TaskExecutors.BLOCKING)
+class RollbackController {
+    private final RollbackJobs jobs;
+    private final ProtectionReport report;
+    private final History history;
+    private final RemoteObjects remote;
+    private final PolicyRegistry policies;
+
+    RollbackController(RollbackJobs jobs, ProtectionReport report, TieringEngine engine, PolicyRegistry policies) {
+        this.jobs = jobs;
+        this.report = report;
+        this.history = engine.protector().history();
+        this.remote = engine.remoteObjects();
+        this.policies = policies;
+    }
+
+    /** Counts what would change in a bucket, under a prefix, or at one key. */
+    @Post
+    @Needs(Role.OPERATOR)
+    RollbackAnswer plan(@Body Wanted wanted) throws ObjectStoreException, JobRefusedException {
+        Instant to = ProtectionController.required(wanted.to(), "to");
+        if (wanted.key() != null && wanted.prefix() != null) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST, "name a key or a prefix, not both");
+        }
+        String keys = wanted.key() == null ? Objects.requireNonNullElse(wanted.prefix(), "") : wanted.key();
+        if (!keys.isEmpty() || wanted.key() != null) {
+            var _ = Parameter.read(ObjectKey::new, keys);
+        }
+        ProtectionReport.Found found = report.find(RequestNamespace.bucket(wanted.bucket()));
+        Candidates.ContainerEntry bucket = found.bucket();
+        Optional<Candidates.ContainerEntry> earlier = history.state(bucket.ref()).covers(to)
+                ? Optional.empty()
+                : jobs.deleted(bucket.name(), to);
+        if (earlier.isPresent() && !found.deleted()) {
+            throw new JobRefusedException(
+                    "at " + to + ", " + bucket.name().local() + " was another bucket, which has since been"
+                            + " deleted; empty and delete the present one to free the name, then roll back again");
+        }
+        return answer(jobs.plan(new Rollback.Selection(earlier.orElse(bucket).ref(), bucket.name(), to, keys,
+                wanted.key() != null, found.deleted())));
+    }
+
+    /** How a rollback goes. */
+    @Get("/{id}")
+    @Needs(Role.VIEWER)
+    RollbackAnswer show(String id) {
+        return answer(find(id));
+    }
+
+    /** Starts a rollback, or continues it after a pause. */
+    @Post("/{id}/resume")
+    @Needs(Role.OPERATOR)
+    RollbackAnswer resume(String id) throws ObjectStoreException, JobRefusedException {
+        return answer(jobs.control(find(id).id(), JobAction.RESUME));
+    }
+
+    /** Ends a rollback. Keys that it has changed stay so. */
+    @Post("/{id}/cancel")
+    @Needs(Role.OPERATOR)
+    RollbackAnswer cancel(String id) throws ObjectStoreException, JobRefusedException {
+        return answer(jobs.withdraw(find(id).id()));
+    }
+
+    private Rollback find(String id) {
+        return jobs.find(id).filter(job -> RequestNamespace.contains(job.selection().bucket().value()))
+                .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
+                        "there is no rollback " + id + "; spillway job list shows them"));
+    }
+
+    private RollbackAnswer answer(Rollback job) {
+        Rollback.Selection what = job.selection();
+        boolean byVersions = false;
+        Optional<String> cost = Optional.empty();
+        try {
+            byVersions = !history.state(what.container()).covers(what.moment());
+            cost = job.planned().copiedBytes() == 0 ? Optional.empty() : copyCost(job);
+        } catch (ObjectStoreException _) {
+            // The job itself says so if its bucket cannot be read.
+        }
+        return new RollbackAnswer(job.id(), what.bucket().local(), what.moment(), what.prefix(), what.exact(),
+                what.deleted(),
+                byVersions, job.state().label(), job.problem().orElse(null), job.started().orElse(null),
+                keys(job.planned()),
+                keys(job.done()), cost.orElse(null));
+    }
+
+    private Optional<String> copyCost(Rollback job) throws ObjectStoreException {
+        var copied = new Tariff.Stock(job.planned().count(Action.COPY), job.planned().copiedBytes(), 0, 0,
+                List.of(0.0, 0.0));
+        return remote.byTarget(job.selection().container()).keySet().stream()
+                .flatMap(target -> policies.price(target).stream())
+                .max(Comparator.comparingDouble(price -> price.there().reading(copied, 1).amount()))
+                .map(price -> price.there().reading(copied, 1).text(price.currency()));
+    }
+
+    private static RollbackAnswer.Keys keys(Rollback.Tally tally) {
+        return new RollbackAnswer.Keys(tally.count(Action.RESTORE), tally.count(Action.REVERT),
+                tally.count(Action.REMOVE),
+                tally.count(Action.VERSIONS), tally.count(Action.COPY), tally.count(Action.GONE),
+                tally.count(Action.SKIPPED),
+                tally.bytes(), tally.copiedBytes(), tally.examples().stream().map(example -> new RollbackAnswer.Example(
+                        example.action().name().toLowerCase(Locale.ROOT), example.key())).toList());
+    }
+
+    /** The bucket and the time, and maybe a prefix or one key. */
+    @Serdeable
+    record Wanted(@Nullable String bucket, @Nullable String to, @Nullable String prefix, @Nullable String key) {}
+}

@@ -1,0 +1,100 @@
+package io.spillway.cli.protect;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.call.ProtectionCalls;
+import io.spillway.cli.common.AnswerOptions;
+import io.spillway.cli.common.ApplianceOptions;
+import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.text.Paragraph;
+import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.policy.DurationText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "protection", description = {
+        "Shows what each bucket would lose with this site, and how far back it can be rolled.",
+        "A policy turns protection on: \"protect: { target: NAME, every: 60s, history: 7d }\"."}, footer = {
+                "%nExamples:",
+                "  spillway bucket protection", "  spillway bucket protection photos"})
+public final class ProtectionCommand extends ConsoleCommand implements Callable<Integer> {
+    @Parameters(arity = "0..1", paramLabel = "BUCKET", description = "One bucket, in detail.")
+    private Optional<String> bucket = Optional.empty();
+    @Mixin
+    private ApplianceOptions appliance = new ApplianceOptions();
+    @Mixin
+    private AnswerOptions answer = new AnswerOptions();
+
+    @Override
+    public Integer call() throws Exception {
+        return bucket.isPresent()
+                ? answer.show(appliance, ProtectionCalls.show(bucket.get()), ProtectionCommand::details)
+                : answer.show(appliance, ProtectionCalls.list(), all -> all.length == 0
+                        ? Paragraph.of(
+                                "No bucket is protected: losing this site would lose all that is not tiered or replicated."
+                                        + " Add to a policy: protect: { target: NAME, history: 7d }")
+                        : table(List.of(all)));
+    }
+
+    public static String table(List<ProtectionAnswer> buckets) {
+        TextTable table = new TextTable("BUCKET", "STATE", "HISTORY", "LOSING THIS SITE LOSES");
+        for (ProtectionAnswer bucket : buckets) {
+            table.add(bucket.bucket(), bucket.state(),
+                    bucket.history() == null ? "-" : new DataSize(bucket.history().kept().bytes()).toString(),
+                    bucket.wouldLose());
+        }
+        return table.toString();
+    }
+
+    static String details(ProtectionAnswer bucket) {
+        StringBuilder text = new StringBuilder(row("bucket", bucket.bucket() + ", " + bucket.state()));
+        text.append(row("would lose", bucket.wouldLose()));
+        if (bucket.target() != null) {
+            text.append(row("target", bucket.target()))
+                    .append(row("recovery point",
+                            bucket.recoveryPoint() == null ? "none yet" : bucket.recoveryPoint().toString()))
+                    .append(row("waiting", amount(bucket.waiting())));
+        }
+        text.append(bucket.cause() == null ? "" : row("cause", bucket.cause()))
+                .append(bucket.held().versions() == 0
+                        ? ""
+                        : row("held", amount(bucket.held()) + ", kept on the premises by a hold"))
+                .append(bucket.lost().versions() == 0
+                        ? ""
+                        : row("lost", amount(bucket.lost()) + "; see: spillway object lost"));
+        ProtectionAnswer.History history = bucket.history();
+        if (history == null) {
+            return text + row("history", "none");
+        }
+        text.append(row("history", history.since() == null
+                ? "turned off"
+                : (history.seconds() == 0 ? "" : DurationText.written(Duration.ofSeconds(history.seconds())) + "; ")
+                        + "reaches back to "
+                        + history.since()))
+                .append(row("set aside",
+                        amount(history.kept()) + "; " + new DataSize(history.local().bytes()) + " on the volumes"
+                                + (history.monthlyCost() == null
+                                        ? ""
+                                        : "; " + history.monthlyCost() + " a month in the target")));
+        ProtectionAnswer.Wave wave = bucket.wave();
+        return text + (wave == null
+                ? ""
+                : row("wave", "%,d overwrites and %,d deletes by access key %s, after %s"
+                        .formatted(wave.overwrites(), wave.deletes(), wave.accessKey(), wave.before())));
+    }
+
+    private static String row(String name, String value) {
+        return Paragraph.of("%-16s".formatted(name), value);
+    }
+
+    private static String amount(ProtectionAnswer.Amount amount) {
+        return Plural.count(amount.versions(), "version") + ", " + new DataSize(amount.bytes());
+    }
+}

@@ -1,0 +1,78 @@
+package io.spillway.cli.protect;
+
+import java.util.List;
+
+import io.spillway.admin.RollbackAnswer;
+import io.spillway.admin.RollbackAnswer.Keys;
+import io.spillway.cli.text.Paragraph;
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.text.PrintableWriter;
+
+/** The plan and the result of a rollback, for people. */
+final class RollbackText {
+    private RollbackText() {}
+
+    static String plan(RollbackAnswer job) {
+        StringBuilder text = new StringBuilder("Rollback of " + scope(job) + " to " + job.to() + "\n");
+        if (job.deletedBucket()) {
+            text.append("The bucket was deleted. It comes back with its settings.\n");
+        }
+        Keys keys = job.planned();
+        text.append(keys.changes() + keys.gone() == 0 ? "No object differs from what it was then.\n" : lines(keys));
+        if (keys.copied() > 0) {
+            text.append(Paragraph.of("Locked versions stay. The copies on top of them take "
+                    + new DataSize(keys.copiedBytes())
+                    + (job.copyCost() == null ? "." : ", and cost at most " + job.copyCost() + " to download.")));
+        } else if (keys.changes() > 0) {
+            text.append(new DataSize(keys.bytes())).append(" come back. Nothing is downloaded or copied.\n");
+        }
+        if (job.byVersions()) {
+            text.append(Paragraph
+                    .of("No history reaches that far, so this goes by the bucket's versions. It cannot see versions"
+                            + " that were deleted for good, or changes of tags; an even older version may then become current."));
+        }
+        return text.toString();
+    }
+
+    static String result(RollbackAnswer job) {
+        return (job.state().equals("done") ? "Rolled back " : "So far rolled back ")
+                + Plural.count(job.done().changes(), "key") + ".\n"
+                + line(job.done(), job.done().gone(), "gone", "not changed: the earlier content no longer exists")
+                + line(job.done(), job.done().skipped(), "skipped", "not changed: written again since the plan")
+                + (job.undo() == null
+                        ? ""
+                        : "To undo it:\n  spillway bucket rollback " + job.bucket() + " --to " + job.undo()
+                                + (job.prefix().isEmpty()
+                                        ? ""
+                                        : (job.exact() ? " --key " : " --prefix ") + Shell.quote(job.prefix()))
+                                + "\n");
+    }
+
+    private static String scope(RollbackAnswer job) {
+        return job.bucket() + (job.prefix().isEmpty()
+                ? ""
+                : (job.exact() ? ", key " : ", prefix ") + PrintableWriter.line(job.prefix()) + ",");
+    }
+
+    private static String lines(Keys keys) {
+        return line(keys, keys.restored(), "restore", "deleted or renamed since: restored")
+                + line(keys, keys.reverted(), "revert", "overwritten since: reverted")
+                + line(keys, keys.removed(), "remove", "created since: removed")
+                + line(keys, keys.versionsOnly(), "versions", "only noncurrent versions change")
+                + line(keys, keys.copied(), "copy", "a newer version is locked: copied on top")
+                + line(keys, keys.gone(), "gone", "the earlier content no longer exists: not changed");
+    }
+
+    private static String line(Keys keys, long count, String action, String meaning) {
+        List<String> examples = keys.examples().stream().filter(example -> example.action().equals(action))
+                .map(example -> "            " + PrintableWriter.line(example.key()) + "\n").toList();
+        return count == 0
+                ? ""
+                : "%,10d  %s\n".formatted(count, meaning) + String.join("", examples)
+                        + (count > examples.size()
+                                ? "            and %,d more\n".formatted(count - examples.size())
+                                : "");
+    }
+}

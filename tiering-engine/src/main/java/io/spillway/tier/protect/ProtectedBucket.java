@@ -1,0 +1,339 @@
+package io.spillway.tier.protect;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.history.ProtectionQueue.Progress;
+import io.spillway.cluster.api.history.ProtectionQueue.Queued;
+import io.spillway.cluster.api.history.ProtectionQueue.Standing;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Protection;
+import io.spillway.tier.run.PolicyGate;
+import io.spillway.tier.target.Target;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The rounds of one bucket. A round plans copies of what waits, gives them until the next round to arrive, backs the bucket up,
+ * and only then publishes the recovery point that it had read before the backup. A bucket without changes makes no request.
+ */
+public final class ProtectedBucket {
+    private static final Logger LOG = LoggerFactory.getLogger(ProtectedBucket.class);
+    private static final int PAGE = 4096;
+    /** Open intents take room in the bucket's file, and each scan reads them. */
+    private static final int MAX_PLANNED = 16 * PAGE;
+    private static final Duration POLL = Duration.ofMillis(100);
+    /** A hold may end by age or by a tag. */
+    private static final Duration REVIEW_EVERY = Duration.ofHours(6);
+    /** Each release takes a backup of its own. */
+    private static final Duration RELEASE_EVERY = Duration.ofMinutes(10);
+    private static final Instant AFTER_SEED = Instant.EPOCH.plusMillis(1);
+
+    private final ProtectionPorts ports;
+    private final ProtectionQueue queue;
+    private final Moves moves;
+    private final NamespaceBackup namespace;
+    private final ContainerEntry bucket;
+    private final ProtectionAlarms alarms;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private volatile PolicyVersion policy;
+    private volatile boolean frozen;
+    private volatile boolean configured;
+    private volatile boolean ended;
+    private volatile Optional<String> failure = Optional.empty();
+    private volatile Instant reviewed = Instant.EPOCH;
+    private long due = System.nanoTime();
+    private Instant released = Instant.EPOCH;
+    /** The last version of the first copy that was planned, and an intent of its page. */
+    private Optional<VersionId> seeded = Optional.empty();
+    private Optional<Intent> seedMark = Optional.empty();
+
+    /** Starts planned copies. */
+    public interface Moves {
+        void start(List<Intent> planned, Duration limit) throws InterruptedException;
+    }
+
+    interface NamespaceBackup {
+        void make(Target target) throws ObjectStoreException, CloudException, IOException;
+    }
+
+    ProtectedBucket(ProtectionPorts ports, Moves moves, NamespaceBackup namespace, ContainerEntry bucket,
+            PolicyVersion policy) {
+        this.ports = ports;
+        this.queue = ports.queue();
+        this.moves = moves;
+        this.namespace = namespace;
+        this.bucket = bucket;
+        this.policy = policy;
+        this.alarms = new ProtectionAlarms(ports, bucket);
+    }
+
+    ContainerRef ref() {
+        return bucket.ref();
+    }
+
+    private Protection wanted() {
+        return policy.policy().protect();
+    }
+
+    void follow(PolicyVersion now, boolean isFrozen) throws ObjectStoreException {
+        if (!configured || !now.policy().name().equals(policy.policy().name()) || now.number() != policy.number()) {
+            policy = now;
+            frozen = isFrozen;
+            reviewed = Instant.EPOCH;
+            configured = false;
+            var _ = state();
+            configured = true;
+        }
+    }
+
+    /** The bucket's state, after it has been given its settings. A secondary gets them once it is promoted. */
+    private History.State state() throws ObjectStoreException {
+        History.State state = ports.history().state(ref());
+        Protection wanted = wanted();
+        if (frozen || ended || !state.writing()
+                || (state.keep().equals(wanted.history()) && state.target().equals(wanted.target()))) {
+            return state;
+        }
+        ports.history().configure(ref(), wanted.history(), wanted.target());
+        return ports.history().state(ref());
+    }
+
+    /** True once in each interval, and at once if the last round has outlasted it. */
+    boolean isDue() {
+        long now = System.nanoTime();
+        boolean isDue = now - due >= 0;
+        if (isDue) {
+            due = running.get() ? now + TimeUnit.SECONDS.toNanos(1) : Math.max(due + wanted().every().toNanos(), now);
+        }
+        return isDue;
+    }
+
+    /** False while the last round is still running. */
+    boolean begin() {
+        return running.compareAndSet(false, true);
+    }
+
+    /** It calls no target, so it also works while a round hangs. */
+    void watch() {
+        try {
+            alarms.look(ports.history().state(ref()), wanted().every(), failure);
+        } catch (ObjectStoreException e) {
+            alarms.unknown(String.valueOf(e.getMessage()));
+        }
+    }
+
+    void end() {
+        ended = true;
+        alarms.clear();
+    }
+
+    void round() {
+        try {
+            Optional<Target> target = state().target().flatMap(ports.targets()::find)
+                    .filter(found -> !ended && ports.targets().evacuation(found.name()).isEmpty());
+            if (target.isPresent() && ports.history().state(ref()).writing()) {
+                round(target.get());
+            }
+        } catch (ObjectStoreException | IOException e) {
+            failure = Optional.of(String.valueOf(e.getMessage()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.error("A round of protection of bucket {} failed with an internal error", bucket.name(), e);
+            failure = Optional.of("internal error, see the appliance's log: " + e);
+        } finally {
+            running.set(false);
+        }
+    }
+
+    private void round(Target target) throws ObjectStoreException, IOException, InterruptedException {
+        review();
+        Progress progress = progress();
+        boolean idle = progress.recoveryPoint().equals(Optional.of(Instant.MAX)) && isBackedUp(target);
+        if (!idle && ports.breaker().admits(target)) {
+            if (ports.targets().rest(target.name()).isEmpty()) {
+                copy(target);
+            }
+            try {
+                backUp(target);
+                failure = Optional.empty();
+            } catch (CloudException e) {
+                ports.breaker().failed(target, e);
+                failure = Optional.of(String.valueOf(e.getMessage()));
+            }
+        }
+        release(target);
+    }
+
+    private Progress progress() throws ObjectStoreException {
+        return ports.history().state(ref()).progress();
+    }
+
+    private void copy(Target target) throws ObjectStoreException, InterruptedException {
+        Instant begun = ports.clock().instant();
+        long end = System.nanoTime() + wanted().every().toNanos();
+        Optional<Queued> last = Optional.empty();
+        List<Intent> planned = new ArrayList<>();
+        for (int met = 0; met < MAX_PLANNED; met += PAGE) {
+            List<Queued> page = queue.page(ref(), Standing.WAITING, last.map(Queued::time).orElse(AFTER_SEED),
+                    last.map(ProtectedBucket::id), PAGE);
+            planned.addAll(plan(page, target,
+                    new Cause.ByRequest(Cause.ByRequest.PROTECT, begun.truncatedTo(ChronoUnit.MILLIS))));
+            if (page.size() < PAGE) {
+                break;
+            }
+            last = Optional.of(page.getLast());
+        }
+        moves.start(planned, wanted().every());
+        boolean seeds = true;
+        for (Progress now = progress(); !ended && end - System.nanoTime() > 0 && !ports.breaker().pauses(target.name())
+                && (now.seeding()
+                        || now.oldest().filter(oldest -> !oldest.isAfter(begun)).isPresent()); now = progress()) {
+            if (now.seeding()) {
+                queue.seed(ref());
+            } else {
+                seeds = seeds && planFirstCopy(target);
+                Thread.sleep(POLL);
+            }
+        }
+    }
+
+    /** Plans the next page of older versions once the last one has begun to move. Returns false at the end of them. */
+    private boolean planFirstCopy(Target target) throws ObjectStoreException, InterruptedException {
+        if (seedMark.isPresent() && ports.transitions().find(ref(), seedMark.get().id())
+                .filter(intent -> intent.state() instanceof TransitionState.Planned).isPresent()) {
+            return true;
+        }
+        List<Queued> page = queue.page(ref(), Standing.WAITING, Instant.EPOCH, seeded, PAGE).stream()
+                .filter(queued -> queued.time().isBefore(AFTER_SEED)).toList();
+        // One cause for an hour's pages, so that they share packs.
+        List<Intent> planned = plan(page, target, new Cause.ByRequest(Cause.ByRequest.FIRST_COPY,
+                ports.clock().instant().truncatedTo(ChronoUnit.HOURS)));
+        // The engine starts those for which no slot is free now.
+        moves.start(planned, Duration.ZERO);
+        seedMark = planned.stream().findFirst();
+        seedMark.ifPresent(_ -> ports.wake().run());
+        seeded = page.size() < PAGE ? Optional.empty() : Optional.of(id(page.getLast()));
+        return seeded.isPresent();
+    }
+
+    private static VersionId id(Queued queued) {
+        return queued.version().generation().version();
+    }
+
+    private List<Intent> plan(List<Queued> page, Target target, Cause cause) throws ObjectStoreException {
+        Map<Standing, List<Queued>> sorted = sort(page);
+        for (Standing standing : List.of(Standing.HELD, Standing.LOST)) {
+            mark(sorted, standing);
+        }
+        List<Generation> waiting = sorted.getOrDefault(Standing.WAITING, List.of()).stream()
+                .map(queued -> queued.version().generation()).toList();
+        return waiting.isEmpty()
+                ? List.of()
+                : ports.journal().plan(ref(), waiting, cause,
+                        Movement.Tier.copy(target.name(), target.fingerprint(), target.storageClass()));
+    }
+
+    private Map<Standing, List<Queued>> sort(List<Queued> page) throws ObjectStoreException {
+        Predicate<Candidate> isHeld = PolicyGate.isHeld(policy, bucket, ports.clock().instant());
+        boolean anyLost = !ports.chunks().lostVolumes().isEmpty();
+        Map<Standing, List<Queued>> sorted = new EnumMap<>(Standing.class);
+        for (Queued queued : page) {
+            sorted.computeIfAbsent(anyLost && ports.chunks().isLost(ref(), queued.version().generation())
+                    ? Standing.LOST
+                    : isHeld.test(queued.version()) ? Standing.HELD : Standing.WAITING, _ -> new ArrayList<>())
+                    .add(queued);
+        }
+        return sorted;
+    }
+
+    private void mark(Map<Standing, List<Queued>> sorted, Standing standing) throws ObjectStoreException {
+        queue.mark(ref(), sorted.getOrDefault(standing, List.of()).stream().map(ProtectedBucket::id).toList(),
+                standing);
+    }
+
+    /** Lets versions wait again whose hold has ended, or whose volumes have returned. */
+    private void review() throws ObjectStoreException {
+        Instant now = ports.clock().instant();
+        if (Duration.between(reviewed, now).abs().compareTo(REVIEW_EVERY) >= 0) {
+            reviewed = now;
+            for (Standing standing : List.of(Standing.HELD, Standing.LOST)) {
+                for (List<Queued> page = queue.page(ref(), standing, Instant.EPOCH, Optional.empty(), PAGE); !page
+                        .isEmpty(); page = queue.page(ref(), standing, page.getLast().time(),
+                                Optional.of(id(page.getLast())), PAGE)) {
+                    mark(sort(page), Standing.WAITING);
+                }
+            }
+        }
+    }
+
+    private boolean isBackedUp(Target target) throws ObjectStoreException {
+        return ports.recorded().recorded(ref()).stream()
+                .anyMatch(backup -> backup.complete() && backup.object().fingerprint().equals(target.fingerprint()));
+    }
+
+    private void backUp(Target target) throws ObjectStoreException, CloudException, IOException {
+        Instant time = ports.clock().instant();
+        Progress before = progress();
+        if (before.recoveryPoint().isEmpty()) {
+            namespace.make(target);
+        }
+        if (!isBackedUp(target)) {
+            var _ = ports.backups().renew(ref(), target);
+            ports.breaker().answered(target);
+        }
+        queue.publish(ref(), before, time);
+    }
+
+    /** Lets versions that were set aside leave the volumes. A move to the target that has them uploads nothing. */
+    private void release(Target target) throws ObjectStoreException {
+        Instant now = ports.clock().instant();
+        if (!wanted().history().isPositive() || Duration.between(released, now).abs().compareTo(RELEASE_EVERY) < 0) {
+            return;
+        }
+        var cause = new Cause.ByRequest(Cause.ByRequest.HISTORY, now.truncatedTo(ChronoUnit.HOURS));
+        // A batch takes versions for a minute.
+        Instant before = now.minus(Collections.max(List.of(wanted().keepLocal(), Duration.ofMinutes(1))));
+        for (int versions = 0; versions < MAX_PLANNED;) {
+            Optional<ProtectionQueue.Batch> batch = queue.unreleased(ref(), before);
+            if (batch.isEmpty()) {
+                released = now;
+                return;
+            }
+            ports.journal().plan(ref(),
+                    batch.get().versions().stream()
+                            .filter(version -> version.hasCopy() && version.target().equals(Optional.of(target.name())))
+                            .map(Candidate::generation).toList(),
+                    cause,
+                    new Movement.Tier(target.name(), target.fingerprint(), target.storageClass(), Duration.ZERO));
+            queue.released(ref(), batch.get().id());
+            ports.wake().run();
+            versions += batch.get().versions().size() + 1;
+        }
+    }
+}

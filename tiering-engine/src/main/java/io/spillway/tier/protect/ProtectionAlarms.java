@@ -1,0 +1,95 @@
+package io.spillway.tier.protect;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.Shell;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.tier.target.Targets;
+
+/** The two alarms of a bucket: its recovery point is behind, and a wave of overwrites or deletes. */
+public final class ProtectionAlarms {
+    /** Beyond two rounds: one upload and one backup may take this long without a fault. */
+    private static final Duration SLACK = Duration.ofMinutes(1);
+
+    private final ProtectionPorts ports;
+    private final ContainerEntry bucket;
+    /** The bucket's position when its waves were last looked for. */
+    private long position = -1;
+    private Optional<Wave> wave = Optional.empty();
+
+    ProtectionAlarms(ProtectionPorts ports, ContainerEntry bucket) {
+        this.ports = ports;
+        this.bucket = bucket;
+    }
+
+    public static String behind(ContainerName bucket) {
+        return "protection of bucket " + bucket;
+    }
+
+    private String waves() {
+        return "changes in bucket " + bucket.name();
+    }
+
+    synchronized void look(History.State state, Duration every, Optional<String> failure) throws ObjectStoreException {
+        Instant now = ports.clock().instant();
+        if (state.position() != position) {
+            position = state.position();
+            wave = Wave.find(ports.history(), bucket.ref(), state, now);
+        }
+        wave.filter(found -> found.isRecent(now)).ifPresentOrElse(
+                found -> ports.alarms().raise(waves(), found.describe(bucket.name())),
+                () -> ports.alarms().clear(waves()));
+        Optional<String> lag = state.writing() && state.target().isPresent()
+                ? lag(state.target().get(), state.progress(), now.minus(every.multipliedBy(2)).minus(SLACK), failure)
+                : Optional.empty();
+        lag.ifPresentOrElse(why -> ports.alarms().raise(behind(bucket.name()), why),
+                () -> ports.alarms().clear(behind(bucket.name())));
+    }
+
+    /** A first copy that makes progress is no fault. */
+    private Optional<String> lag(String target, ProtectionQueue.Progress progress, Instant limit,
+            Optional<String> failure)
+            throws ObjectStoreException {
+        Optional<String> cause = obstacle(target).or(() -> failure);
+        if (progress.recoveryPoint().isEmpty()) {
+            return cause.map(why -> "has no recovery point: " + why);
+        }
+        Instant point = progress.recoveryPoint().get();
+        if (point.isAfter(limit)) {
+            return Optional.empty();
+        }
+        String oldest = ports.queue()
+                .page(bucket.ref(), ProtectionQueue.Standing.WAITING, Instant.EPOCH, Optional.empty(), 1)
+                .stream().findFirst().map(queued -> queued.version().generation())
+                .map(version -> "%s (%,d bytes) has not reached target %s; the line or its bandwidth limit may be too slow"
+                        .formatted(Shell.quote(version.key().value()), version.length(), target))
+                .orElse("the backup to target " + target + " has not finished");
+        return Optional.of("is at " + point.truncatedTo(ChronoUnit.SECONDS) + ": " + cause.orElse(oldest));
+    }
+
+    private Optional<String> obstacle(String target) {
+        if (ports.targets().evacuation(target).isPresent()) {
+            return Optional.of("target " + target + " is being evacuated; name another one in the policy");
+        }
+        return ports.targets().find(target).isEmpty()
+                ? Optional.of("target " + target + " cannot be written to")
+                : ports.breaker().outage(ports.targets(), target)
+                        .or(() -> ports.targets().rest(target).map(Targets.Rest::reason));
+    }
+
+    void unknown(String why) {
+        ports.alarms().raise(behind(bucket.name()), "is not known: " + why);
+    }
+
+    void clear() {
+        ports.alarms().clear(behind(bucket.name()));
+        ports.alarms().clear(waves());
+    }
+}

@@ -1,0 +1,30 @@
+package io.spillway.tier.protect;
+
+import java.time.Clock;
+
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.LocalChunks;
+import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.run.PolicyVersions;
+import io.spillway.tier.schedule.Leadership;
+import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.target.Targets;
+
+/**
+ * What protection asks and tells.
+ *
+ * @param wake has the engine take up what was planned
+ * @param led lists only the buckets that this node works on
+ */
+public record ProtectionPorts(History history, ProtectionQueue queue, Candidates candidates, Candidates led,
+        Transitions transitions, ContainerBackups recorded, KeptTexts texts, FormatLevels levels, LocalChunks chunks,
+        Targets targets, PolicyVersions policies, Leadership turn, IntentJournal journal, BackupMaker backups,
+        TargetCircuitBreaker breaker, AlarmBook alarms, Clock clock, Runnable wake) {}

@@ -1,0 +1,142 @@
+package io.spillway.tier.protect;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.history.History.Action;
+import io.spillway.cluster.api.history.History.Step;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.job.StoredJob;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.transition.Intent.Generation;
+
+/**
+ * A rollback, with its plan and its progress.
+ *
+ * @param position of the bucket when it was planned; later writes of clients stay
+ * @param started just before its first change, so a rollback to that time undoes it
+ * @param cursor the last key that this pass has dealt with
+ */
+public record Rollback(String id, Selection selection, Instant begun, long position, JobState state,
+        Optional<String> problem, Optional<Instant> started, Optional<ObjectKey> cursor, Tally planned, Tally done)
+        implements
+            StoredJob<Rollback> {
+
+    /**
+     * What is rolled back, and to when.
+     *
+     * @param exact whether the prefix is one whole key
+     * @param deleted whether the bucket has to be listed again first
+     */
+    public record Selection(ContainerRef container, ContainerName bucket, Instant moment, String prefix, boolean exact,
+            boolean deleted) {}
+
+    /**
+     * Counts of keys.
+     *
+     * @param bytes of the objects that come back without a copy
+     * @param examples the first keys of each action
+     */
+    public record Tally(Map<Action, Long> keys, long bytes, long copiedBytes, List<Example> examples) {
+        static final Tally NONE = new Tally(Map.of(), 0, 0, List.of());
+        /** With the longest keys, the plan and the progress still fit one row. */
+        private static final int EXAMPLES = 5;
+
+        public long count(Action action) {
+            return keys.getOrDefault(action, 0L);
+        }
+
+        /** Keys that stay as they are, although they differ. */
+        public long failures() {
+            return count(Action.GONE) + count(Action.SKIPPED);
+        }
+
+        public long changes() {
+            return keys.values().stream().mapToLong(Long::longValue).sum() - failures();
+        }
+
+        Tally plus(List<Step> steps) {
+            Map<Action, Long> counts = new EnumMap<>(Action.class);
+            counts.putAll(keys);
+            List<Example> more = new ArrayList<>(examples);
+            long back = bytes;
+            long copied = copiedBytes;
+            for (Step step : steps) {
+                long size = step.version().map(Generation::length).orElse(0L);
+                back += step.action() == Action.RESTORE || step.action() == Action.REVERT ? size : 0;
+                copied += step.action() == Action.COPY ? size : 0;
+                if (counts.merge(step.action(), 1L, Long::sum) <= EXAMPLES) {
+                    more.add(new Example(step.action(), step.key().value()));
+                }
+            }
+            return new Tally(counts, back, copied, more);
+        }
+    }
+
+    public record Example(Action action, String key) {}
+
+    @Override
+    public Rollback in(JobState next, Optional<String> why) {
+        return new Rollback(id, selection, begun, position, next, why, started, cursor, planned, done);
+    }
+
+    Rollback startedAt(Instant time) {
+        return new Rollback(id, selection, begun, position, state, problem, Optional.of(time), cursor, planned, done);
+    }
+
+    Rollback past(Optional<ObjectKey> next, List<Step> steps) {
+        boolean plans = state == JobState.PLANNING;
+        return new Rollback(id, selection, begun, position, state, problem, started, next,
+                plans ? planned.plus(steps) : planned, plans ? done : done.plus(steps));
+    }
+
+    /** One field on each line. */
+    String text() {
+        List<String> fields = new ArrayList<>(Stream.of(selection.container, selection.bucket.value(), selection.moment,
+                selection.prefix, selection.exact, selection.deleted, begun, position, state, problem.orElse(""),
+                started.map(Instant::toString).orElse(""), cursor.map(ObjectKey::value).orElse("")).map(String::valueOf)
+                .toList());
+        for (Tally tally : List.of(planned, done)) {
+            Stream.of(Action.values()).forEach(action -> fields.add(Long.toString(tally.count(action))));
+            Stream.of(tally.bytes, tally.copiedBytes, tally.examples.size())
+                    .forEach(number -> fields.add(number.toString()));
+            tally.examples.forEach(example -> fields.addAll(List.of(example.action.name(), example.key)));
+        }
+        return fields.stream().map(field -> field.replace("%", "%25").replace("\n", "%0A"))
+                .collect(Collectors.joining("\n"));
+    }
+
+    static Rollback parse(String id, String text) {
+        Iterator<String> fields = Stream.of(text.split("\n", -1))
+                .map(field -> field.replace("%0A", "\n").replace("%25", "%"))
+                .iterator();
+        var selection = new Selection(new ContainerRef(fields.next()), new ContainerName(fields.next()),
+                Instant.parse(fields.next()), fields.next(), Boolean.parseBoolean(fields.next()),
+                Boolean.parseBoolean(fields.next()));
+        return new Rollback(id, selection, Instant.parse(fields.next()), Long.parseLong(fields.next()),
+                JobState.valueOf(fields.next()), optional(fields), optional(fields).map(Instant::parse),
+                optional(fields).map(ObjectKey::new), tally(fields), tally(fields));
+    }
+
+    private static Optional<String> optional(Iterator<String> fields) {
+        return Optional.of(fields.next()).filter(field -> !field.isEmpty());
+    }
+
+    private static Tally tally(Iterator<String> fields) {
+        Map<Action, Long> keys = new EnumMap<>(Action.class);
+        Stream.of(Action.values()).forEach(action -> keys.put(action, Long.parseLong(fields.next())));
+        return new Tally(keys, Long.parseLong(fields.next()), Long.parseLong(fields.next()),
+                IntStream.range(0, Integer.parseInt(fields.next()))
+                        .mapToObj(_ -> new Example(Action.valueOf(fields.next()), fields.next())).toList());
+    }
+}

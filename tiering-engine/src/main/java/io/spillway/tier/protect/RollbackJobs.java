@@ -1,0 +1,198 @@
+package io.spillway.tier.protect;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.History.Action;
+import io.spillway.cluster.api.history.History.Step;
+import io.spillway.cluster.api.job.JobAction;
+import io.spillway.cluster.api.job.JobRefusedException;
+import io.spillway.cluster.api.job.JobRun;
+import io.spillway.cluster.api.job.JobRunner;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.HexId;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.LocalChunks;
+
+/** Rollbacks. A job counts first what would change, and waits to be resumed. Each key then changes atomically; the bucket does not. */
+public final class RollbackJobs extends JobRunner<Rollback> {
+    private static final int HISTORY = 20;
+    private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(2);
+
+    private final History history;
+    private final Candidates candidates;
+    private final LocalChunks chunks;
+    private final Copier copier;
+    private final FormatLevels levels;
+    private final RandomGenerator random;
+
+    /** Writes a version again as the current one of its key. */
+    public interface Copier {
+        void copyOnTop(ContainerRef bucket, ObjectKey key, VersionId version) throws ObjectStoreException;
+    }
+
+    public RollbackJobs(History history, Candidates candidates, LocalChunks chunks, Copier copier, FormatLevels levels,
+            Host host, RandomGenerator random) {
+        super("rollback", "rollback/", HISTORY, host);
+        this.history = history;
+        this.candidates = candidates;
+        this.chunks = chunks;
+        this.copier = copier;
+        this.levels = levels;
+        this.random = random;
+    }
+
+    /** The latest deleted bucket of a name whose history reaches a moment. */
+    public Optional<ContainerEntry> deleted(ContainerName name, Instant moment) throws ObjectStoreException {
+        for (ContainerEntry bucket : history.deleted()) {
+            if (bucket.name().equals(name) && history.state(bucket.ref()).covers(moment)
+                    && history.totals(bucket.ref()).kept().versions() > 0) {
+                return Optional.of(bucket);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** @throws JobRefusedException if neither the bucket's history nor its versions reach the moment */
+    public void requireReach(ContainerRef container, ContainerName bucket, Instant moment)
+            throws JobRefusedException, ObjectStoreException {
+        History.State state = history.state(container);
+        if (!state.writing()) {
+            throw new JobRefusedException(
+                    "bucket " + bucket.local() + " is a replica; roll it back at the primary site");
+        }
+        if (moment.isAfter(host().clock().instant())) {
+            throw new JobRefusedException(moment + " is in the future; name an earlier time");
+        }
+        if (!state.covers(moment) && !state.versioned()) {
+            throw new JobRefusedException(state.since()
+                    .map(since -> "the history of bucket " + bucket.local() + " begins at " + since + ", after "
+                            + moment
+                            + "; name that time or a later one")
+                    .orElse("bucket " + bucket.local() + " has neither a history nor versions; for the future, add"
+                            + " \"protect: { history: 7d }\" to its policy")
+                    + ". Tiered objects may still be in a backup: spillway backup restore --read-only --as-of TIME");
+        }
+    }
+
+    public Rollback plan(Rollback.Selection selection) throws JobRefusedException, ObjectStoreException {
+        levels.require(FormatLevel.V25, "a rollback");
+        requireReach(selection.container(), selection.bucket(), selection.moment());
+        Instant now = host().clock().instant();
+        return add(new Rollback(HexId.inOrderOfTime(now.toEpochMilli(), random), selection, now,
+                history.state(selection.container()).position(), JobState.PLANNING, Optional.empty(), Optional.empty(),
+                Optional.empty(), Rollback.Tally.NONE, Rollback.Tally.NONE), MAX_OPEN);
+    }
+
+    /** Cancels a job, and forgets it if it has changed nothing, so that plans do not fill the history. */
+    public synchronized Rollback withdraw(String id) throws JobRefusedException, ObjectStoreException {
+        Rollback job = stored(id).state().isOver() ? stored(id) : control(id, JobAction.CANCEL);
+        if (job.started().isEmpty()) {
+            remove(id);
+        }
+        return job;
+    }
+
+    /** Two rollbacks of one bucket would undo each other's keys. */
+    @Override
+    protected boolean admits(Rollback job) {
+        return job.state() == JobState.PLANNING || runs().stream().noneMatch(run -> run.state() == JobState.RUNNING
+                && run.job().selection().container().equals(job.selection().container()));
+    }
+
+    @Override
+    protected boolean retries(JobRun<Rollback> run, Exception failure) {
+        return !(failure instanceof JobRefusedException);
+    }
+
+    @Override
+    protected PeriodicTask.Work steps(JobRun<Rollback> run) {
+        return () -> {
+            Rollback.Selection selection = run.job().selection();
+            if (run.state() == JobState.RUNNING && run.job().started().isEmpty()) {
+                reopen(selection);
+                Instant before = host().clock().instant().truncatedTo(ChronoUnit.MILLIS).minusMillis(1);
+                run.checkpoint(job -> job.startedAt(before));
+            }
+            long saved = host().ticker().nanos();
+            boolean more = true;
+            while (more && !run.throttle().isStopped()
+                    && host().ticker().since(saved).compareTo(CHECKPOINT_EVERY) < 0) {
+                more = page(run, selection);
+            }
+            JobState end = run.state() == JobState.PLANNING ? JobState.READY : JobState.DONE;
+            boolean ended = !more;
+            run.checkpoint(job -> ended ? job.in(end) : job);
+        };
+    }
+
+    private void reopen(Rollback.Selection selection) throws JobRefusedException, ObjectStoreException {
+        if (selection.deleted()) {
+            if (candidates.container(selection.container()).isEmpty()) {
+                throw new JobRefusedException(
+                        "the history of the deleted bucket " + selection.bucket().local() + " has ended");
+            }
+            history.reopen(selection.container());
+        }
+    }
+
+    /** Returns whether another page follows. */
+    private boolean page(JobRun<Rollback> run, Rollback.Selection selection)
+            throws ObjectStoreException, JobRefusedException {
+        ContainerRef bucket = selection.container();
+        requireReach(bucket, selection.bucket(), selection.moment());
+        History.Steps page = history.differences(bucket, selection.moment(), selection.prefix(), run.job().cursor());
+        boolean anyLost = !chunks.lostVolumes().isEmpty();
+        List<Step> steps = new ArrayList<>();
+        List<ObjectKey> keys = new ArrayList<>();
+        for (Step step : page.steps()) {
+            if (selection.exact() && !step.key().value().equals(selection.prefix())) {
+                continue;
+            }
+            if (anyLost && step.version().isPresent() && chunks.isLost(bucket, step.version().get())) {
+                // An object that can be read must not give way to one that cannot.
+                steps.add(new Step(step.key(), Action.GONE, step.version()));
+            } else if (run.state() == JobState.PLANNING) {
+                steps.add(step);
+            } else {
+                keys.add(step.key());
+            }
+        }
+        if (!keys.isEmpty()) {
+            for (Step step : history.rollBack(bucket, selection.moment(), run.job().position(), keys)) {
+                if (step.action() == Action.COPY) {
+                    copier.copyOnTop(bucket, step.key(), step.version().orElseThrow().version());
+                }
+                steps.add(step);
+            }
+        }
+        Optional<ObjectKey> next = page.next().filter(_ -> !selection.exact());
+        run.report(job -> job.past(next, steps));
+        return next.isPresent();
+    }
+
+    @Override
+    protected Rollback read(String id, String row) {
+        return Rollback.parse(id, row);
+    }
+
+    @Override
+    protected String write(Rollback job) {
+        return job.text();
+    }
+}

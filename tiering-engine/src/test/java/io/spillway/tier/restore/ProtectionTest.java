@@ -1,0 +1,277 @@
+package io.spillway.tier.restore;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.job.JobContract;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.node.TestNode;
+import io.spillway.tier.protect.CopyJobs;
+import io.spillway.tier.protect.ProtectionAlarms;
+import io.spillway.tier.recall.RecallRequests;
+import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ProtectionTest extends ProtectedScenario {
+    private static final String OLD = "{ name: old, when: 'object.age > days(30)', then: { tier: %s } }";
+    private static final String HELD = "{ name: held, when: 'object.key.startsWith(\"held\")', then: { hold: {} } }";
+
+    private Optional<Instant> recoveryPoint() throws Exception {
+        return history().state(bucket).progress().recoveryPoint();
+    }
+
+    private void isCurrent() throws Exception {
+        assertThat(recoveryPoint()).contains(Instant.MAX);
+        assertThat(history().totals(bucket).waiting().versions()).isZero();
+    }
+
+    private LostNode burnAndRestore(String line) throws Exception {
+        node.close();
+        LostNode lost = LostNode.of(folder, clock);
+        var _ = lost.restore();
+        node = open();
+        protect(line);
+        return lost;
+    }
+
+    @Test
+    void oldAndNewWritesSurviveTheSiteAndComeBackToTheVolumes() throws Exception {
+        node.put("old", bytes(1, LARGE));
+        protect(BOTH);
+        putWithAttributes(node, "new", bytes(2, SMALL));
+        node.put("inline", bytes(3, 10));
+        node.put("empty", new byte[0]);
+        assertThat(recoveryPoint().orElseThrow()).isBefore(now());
+        round();
+        isCurrent();
+        assertThat(node.candidate("old").hasCopy()).isTrue();
+        assertThat(openIntents(node)).isEmpty();
+        Map<String, String> before = contents();
+
+        assertThat(burnAndRestore(BOTH).lost()).isEmpty();
+        assertThat(contents()).isEqualTo(before);
+
+        node.engine().start();
+        CopyJobs jobs = node.engine().protector().copies();
+        jobs.look();
+        JobContract.await(() -> jobs.list().getFirst().state().isOver());
+        assertThat(jobs.list().getFirst().failed()).isZero();
+        faults.onOpen((_, _, _) -> {
+            throw new CloudException.Unavailable("nothing has to be read there", Duration.ZERO);
+        });
+        assertThat(contents()).isEqualTo(before);
+        assertThat(node.candidate("old").hasCopy()).isTrue();
+    }
+
+    @Test
+    void anIdleBucketMakesNoRequest() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        round();
+        int calls = requests.get();
+        clock.advance(Duration.ofHours(1));
+        round();
+        assertThat(requests.get()).isEqualTo(calls).isPositive();
+        isCurrent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BOTH, "{ target: cold, every: 1h }"})
+    void aKeyWhoseLastWriteDidNotArriveFallsBackAndIsNamed(String line) throws Exception {
+        protect(line);
+        node.put("k", bytes(1, SMALL));
+        round();
+        Instant good = moment();
+        node.put("k", bytes(2, SMALL));
+        node.put("k", bytes(3, SMALL));
+        node.put("new", bytes(4, SMALL));
+        clock.advance(Duration.ofDays(1));
+        collectLocal();
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+        assertThat(recoveryPoint().orElseThrow()).isBetween(good, good.plusSeconds(60));
+
+        assertThat(burnAndRestore(line).lost()).extracting(lost -> lost.key().value()).contains("k", "new");
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+        assertThat(node.list()).as("a lost object stays listed").contains("new");
+        isCurrent();
+        assertThat(rollBack(good.plusSeconds(3600)).done().count(History.Action.GONE)).isOne();
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+    }
+
+    @Test
+    void theRecoveryPointWaitsForTheBackupAndAnAlarmSaysWhy() throws Exception {
+        protect(BOTH);
+        var _ = moment();
+        node.put("k", bytes(1, SMALL));
+        Instant written = moment();
+        faults.onPut((store, key, source, condition, journal) -> {
+            if (key.value().contains("/backups/")) {
+                throw new CloudException.AccessDenied("no backups here");
+            }
+            return store.put(key, source, condition, journal);
+        });
+        clock.advance(Duration.ofHours(3));
+        round();
+        assertThat(node.candidate("k").hasCopy()).isTrue();
+        assertThat(recoveryPoint().orElseThrow()).isBefore(written);
+        assertThat(node.engine().alarms())
+                .anyMatch(alarm -> alarm.subject().equals(ProtectionAlarms.behind(TestNode.BUCKET))
+                        && alarm.message().contains("no backups here"));
+
+        faults.none();
+        node.engine().retry("cold");
+        round();
+        isCurrent();
+        assertThat(node.engine().alarms()).noneMatch(alarm -> alarm.subject().startsWith("protection"));
+    }
+
+    @Test
+    void tieringUploadsNothingAndARecallKeepsTheCopy() throws Exception {
+        PolicyVersion policy = protect(BOTH, OLD.formatted("cold"));
+        node.put("small", bytes(1, SMALL));
+        node.put("large", bytes(2, LARGE));
+        round();
+        List<Path> packs = files("target", ".pack.object");
+        var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.engine().recall(bucket, new ObjectKey("small"), "before its release"))
+                .isEqualTo(RecallRequests.Answer.LOCAL);
+        assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.candidate("large").local()).isFalse();
+
+        var _ = node.engine().recall(bucket, new ObjectKey("large"), "after its release");
+        assertThat(node.settle(now())).isTrue();
+        assertThat(List.of(node.candidate("small"), node.candidate("large"))).allMatch(Candidate::hasCopy);
+        round();
+        clock.advance(Duration.ofDays(10));
+        var _ = node.engine().collect();
+        assertThat(files("target", ".pack.object")).isEqualTo(packs).hasSize(2);
+        assertThat(burnAndRestore(BOTH).lost()).isEmpty();
+        assertThat(node.read("large")).isEqualTo(bytes(2, LARGE));
+    }
+
+    @Test
+    void aMoveToAnotherTargetGoesFromTheVolumesAndEndsTheCopy() throws Exception {
+        PolicyVersion policy = protect(BOTH, OLD.formatted("deep"));
+        node.put("k", bytes(1, SMALL));
+        round();
+        var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        assertThat(node.candidate("k").tieredTo()).contains("deep");
+        clock.advance(MONTH);
+        var _ = node.engine().collect();
+        assertThat(files("target", ".pack.object")).isEmpty();
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+    }
+
+    @Test
+    void aHoldWinsAndIsReportedUntilItEnds() throws Exception {
+        protect(BOTH, HELD);
+        node.put("held", bytes(1, SMALL));
+        round();
+        isCurrent();
+        assertThat(files("target", ".pack.object")).isEmpty();
+        assertThat(history().totals(bucket).held()).isEqualTo(new History.Amount(1, SMALL));
+
+        protect(BOTH);
+        assertThat(node.candidate("held").hasCopy()).isTrue();
+        assertThat(history().totals(bucket).held().versions()).isZero();
+    }
+
+    @Test
+    void aDamagedChunkIsServedAndRepairedFromTheTarget() throws Exception {
+        protect(BOTH);
+        node.cluster().verification().refetchBy(node.engine().protector().copies()::refetch);
+        node.put("k", bytes(1, SMALL));
+        round();
+        damage(files("volume", "").stream().max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow());
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+
+        node.cluster().verification().lookAtDoubts();
+        assertThat(node.settle(now())).isTrue();
+        assertThat(node.cluster().localChunks().holds(bucket, node.candidate("k").generation())).isTrue();
+        assertThat(node.candidate("k").hasCopy()).isTrue();
+    }
+
+    @Test
+    void aLostPackEndsTheRecoveryPointUntilItIsCopiedAgain() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        round();
+        Files.delete(files("target", ".pack.object").getFirst());
+        node.engine().auditor().ask("cold").orElseThrow();
+        node.engine().auditor().look();
+        assertThat(recoveryPoint()).isEmpty();
+
+        round();
+        isCurrent();
+        assertThat(burnAndRestore(BOTH).lost()).isEmpty();
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+    }
+
+    @Test
+    void theHistoryLeavesTheVolumesAndIsRolledBackWithoutADownload() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, LARGE));
+        Instant good = moment();
+        node.delete("k");
+        round();
+        int files = files("volume", "").size();
+        clock.advance(Duration.ofHours(25));
+        round();
+        assertThat(node.settle(now())).isTrue();
+        collectLocal();
+        assertThat(files("volume", "")).hasSize(files - 2);
+        assertThat(history().totals(bucket)).extracting(History.Totals::kept, History.Totals::local)
+                .containsExactly(new History.Amount(1, LARGE), new History.Amount(0, 0));
+
+        int calls = requests.get();
+        rollBack(good);
+        assertThat(requests.get()).isEqualTo(calls);
+        assertThat(node.read("k")).isEqualTo(bytes(1, LARGE));
+    }
+
+    @Test
+    void anEvacuationTakesTheCopiesAlong() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        round();
+        node.emptyInto("deep");
+        assertThat(node.engine().evacuate()).isTrue();
+        assertThat(node.settle(monthAhead())).isTrue();
+        assertThat(node.candidate("k")).matches(Candidate::hasCopy).extracting(Candidate::target)
+                .isEqualTo(Optional.of("deep"));
+    }
+
+    @Test
+    void theCopiesGoADayAfterTheProtection() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        round();
+        protect(HISTORY);
+        CopyJobs jobs = node.engine().protector().copies();
+        jobs.start();
+        jobs.look();
+        assertThat(jobs.list()).isEmpty();
+
+        clock.advance(Duration.ofHours(25));
+        jobs.look();
+        JobContract.await(() -> jobs.list().getFirst().state().isOver());
+        assertThat(node.candidate("k").target()).isEmpty();
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+    }
+}

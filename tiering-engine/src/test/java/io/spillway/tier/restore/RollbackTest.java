@@ -1,0 +1,315 @@
+package io.spillway.tier.restore;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.History.Action;
+import io.spillway.cluster.api.job.JobContract;
+import io.spillway.cluster.api.job.JobRunner;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectLock.Bypass;
+import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
+import io.spillway.cluster.api.object.ObjectReader.VersionListing;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.alarm.Alarm;
+import io.spillway.tier.node.TestNode;
+import io.spillway.tier.protect.Rollback;
+import io.spillway.tier.protect.RollbackJobs;
+import io.spillway.tier.protect.Wave;
+import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class RollbackTest extends ProtectedScenario {
+    private void tag(String key, String value) throws Exception {
+        store().tag(node.context(), TestNode.ref(key), new Tags(Map.of("t", value)));
+    }
+
+    private List<VersionListing.Entry> versions() throws Exception {
+        return store().listVersions(node.context(), TestNode.BUCKET,
+                new VersionListRequest("", "", "", Optional.empty(), 1000)).entries();
+    }
+
+    private void change(Random random, boolean versioned) throws Exception {
+        String key = "k" + random.nextInt(5);
+        boolean exists = node.list().contains(key);
+        switch (random.nextInt(versioned ? 8 : 7)) {
+            case 0, 1 -> node.put(key, bytes(random.nextLong(), List.of(0, 100, SMALL).get(random.nextInt(3))));
+            case 2 -> node.delete(key);
+            case 3 -> putWithAttributes(node, key, bytes(random.nextLong(), 100));
+            case 4 -> {
+                if (exists) {
+                    tag(key, "v" + random.nextInt());
+                }
+            }
+            case 5 -> {
+                if (exists) {
+                    store().copy(node.context(), new CopyRequest(TestNode.ref(key), TestNode.BUCKET, new ObjectKey(key),
+                            Optional.of(new ObjectAttributes(Map.of(), Map.of("n", "v" + random.nextInt()))), Set.of(),
+                            Optional.empty(), WriteCondition.ALWAYS));
+                }
+            }
+            case 6 -> {
+                if (exists && !versioned) {
+                    node.rename(key, "k" + random.nextInt(5));
+                }
+            }
+            default -> {
+                List<VersionListing.Entry> all = versions();
+                if (!all.isEmpty()) {
+                    VersionListing.Entry one = all.get(random.nextInt(all.size()));
+                    store().delete(node.context(), ObjectRef.current(TestNode.BUCKET, one.key()).at(one.id()),
+                            WriteCondition.ALWAYS);
+                }
+                if (random.nextInt(4) == 0) {
+                    store().setVersioning(node.context(), TestNode.BUCKET,
+                            random.nextBoolean() ? Versioning.ENABLED : Versioning.SUSPENDED);
+                }
+            }
+        }
+    }
+
+    private List<Object> snapshot() throws Exception {
+        return List.of(contents(), versions().stream().map(entry -> entry.key() + " " + entry.id()).toList());
+    }
+
+    /** Rollbacks are among the changes, so later ones undo and redo them. */
+    @ParameterizedTest
+    @CsvSource({"1,false", "2,false", "3,true", "4,true"})
+    void everyMomentComesBackAfterAnyChanges(long seed, boolean versioned) throws Exception {
+        var random = new Random(seed);
+        change(random, false);
+        protect(HISTORY);
+        Map<Instant, List<Object>> moments = new LinkedHashMap<>();
+        long changed = 0;
+        for (int step = 0; step < 60; step++) {
+            if (versioned && step == 10) {
+                store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+            }
+            moments.put(moment(), snapshot());
+            if (step % 6 == 5) {
+                Instant to = List.copyOf(moments.keySet()).get(random.nextInt(moments.size()));
+                assertThat(history().list(bucket, to, "", "").entries().stream().map(History.Entry::key).toList())
+                        .isEqualTo(List.copyOf(((Map<?, ?>) moments.get(to).getFirst()).keySet()));
+                changed += rollBack(to).done().changes();
+                assertThat(snapshot()).as("step %d", step).isEqualTo(moments.get(to));
+            } else {
+                change(random, versioned && step >= 10);
+            }
+        }
+        assertThat(changed).isGreaterThan(10);
+        assertThat(node.cluster().directory().recount(bucket)).isEqualTo(Usage.NONE);
+
+        Map<String, String> last = contents();
+        clock.advance(Duration.ofDays(8));
+        collectLocal();
+        assertThat(history().totals(bucket).kept()).isEqualTo(new History.Amount(0, 0));
+        assertThat(contents()).isEqualTo(last);
+        assertThat(history().state(bucket).covers(moments.keySet().iterator().next())).isFalse();
+    }
+
+    @Test
+    void aVersionedBucketWithoutHistoryGoesBackAndForth() throws Exception {
+        store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+        node.put("kept", bytes(1, 10));
+        node.put("deleted", bytes(2, 10));
+        List<Object> before = snapshot();
+        Instant good = moment();
+        node.put("kept", bytes(3, 10));
+        node.delete("deleted");
+        node.put("new", bytes(4, 10));
+        List<Object> after = snapshot();
+
+        Rollback job = rollBack(good);
+        assertThat(snapshot()).isEqualTo(before);
+        assertThat(job.done().keys()).containsEntry(Action.REVERT, 1L).containsEntry(Action.RESTORE, 1L)
+                .containsEntry(Action.REMOVE, 1L);
+
+        rollBack(job.started().orElseThrow());
+        assertThat(snapshot()).isEqualTo(after);
+    }
+
+    @Test
+    void aMomentOutOfReachIsRefused() throws Exception {
+        Instant early = moment();
+        assertThatThrownBy(() -> rollBack(early)).hasMessageContaining("neither a history nor versions");
+        protect(HISTORY);
+        assertThatThrownBy(() -> rollBack(early)).hasMessageContaining("begins at");
+        assertThatThrownBy(() -> rollBack(now().plusSeconds(600))).hasMessageContaining("in the future");
+    }
+
+    @Test
+    void aPrefixLimitsItAndALaterWriteStays() throws Exception {
+        protect(HISTORY);
+        Instant empty = moment();
+        for (String key : List.of("a/1", "a/2", "b/1")) {
+            node.put(key, bytes(1, 10));
+        }
+        Rollback job = rollBack(empty, "a/", () -> node.put("a/2", bytes(2, 10)));
+        assertThat(node.list()).containsExactly("a/2", "b/1");
+        assertThat(job.done().examples()).contains(new Rollback.Example(Action.SKIPPED, "a/2"));
+    }
+
+    @Test
+    void lockedVersionsStayUnderACopyOrAMarker() throws Exception {
+        store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+        store().setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
+        putWithAttributes(node, "k", bytes(1, LARGE));
+        Map<String, String> before = contents();
+        Instant good = moment();
+        List<ObjectStat> locked = List.of(node.put("k", bytes(2, 10)), node.put("new", bytes(3, 10)));
+        for (ObjectStat version : locked) {
+            store().lock(node.context(), version.ref(), new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON),
+                    Bypass.NONE);
+        }
+
+        assertThat(rollBack(good).done().keys()).containsEntry(Action.COPY, 1L).containsEntry(Action.REMOVE, 1L);
+
+        assertThat(contents()).isEqualTo(before);
+        assertThat(node.read(locked.getFirst().ref())).isEqualTo(bytes(2, 10));
+        assertThat(node.read(locked.getLast().ref())).isEqualTo(bytes(3, 10));
+        assertThat(rollBack(good).planned().changes()).as("repeated").isZero();
+    }
+
+    @Test
+    void aDeletedBucketComesBackAndIsProtectedAgain() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        round();
+        Instant good = moment();
+        node.delete("k");
+        store().deleteContainer(node.context(), TestNode.BUCKET);
+        round();
+        clock.advance(Duration.ofDays(6));
+        collectLocal();
+        node.cluster().directory().driveOn();
+
+        rollBack(good);
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+
+        round();
+        clock.advance(Duration.ofDays(2));
+        var _ = node.engine().collect();
+        node.close();
+        assertThat(LostNode.isComplete(LostNode.of(folder, clock).restore())).isTrue();
+        node = open();
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+    }
+
+    @Test
+    void whatARuleExpiresIsKeptForTheWholeHistory() throws Exception {
+        PolicyVersion policy = protect("{ history: 30d }",
+                "{ name: all, when: 'object.size > 0', then: { expire: {} } }");
+        node.put("k", bytes(1, SMALL));
+        Instant good = moment();
+        var _ = node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.list()).isEmpty();
+        clock.advance(Duration.ofDays(20));
+        collectLocal();
+
+        rollBack(good);
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+    }
+
+    @Test
+    void aPurgeFreesTheSpaceAndAShorterHistoryWaitsADay() throws Exception {
+        protect(HISTORY);
+        node.put("k", bytes(1, SMALL));
+        Instant good = moment();
+        node.delete("k");
+        node.removePolicy();
+        round();
+        collectLocal();
+        assertThat(history().state(bucket).covers(good)).isTrue();
+        assertThat(history().totals(bucket).kept()).isEqualTo(new History.Amount(1, SMALL));
+        int files = files("volume", "").size();
+
+        history().purge(bucket, moment());
+        collectLocal();
+        assertThat(files("volume", "")).hasSize(files - 1);
+        assertThat(history().state(bucket).covers(good)).isFalse();
+
+        clock.advance(History.SHORTENING);
+        node.put("k", bytes(1, SMALL));
+        node.delete("k");
+        assertThat(history().state(bucket).since()).isEmpty();
+        assertThat(history().totals(bucket).kept().versions()).isZero();
+    }
+
+    @Test
+    void aWaveNamesItsStartUntilItIsRolledBack() throws Exception {
+        protect(HISTORY);
+        for (int i = 0; i < 40; i++) {
+            node.put("k" + i, bytes(i, 10));
+        }
+        node.put("k0", bytes(0, 11));
+        clock.advance(Duration.ofHours(2));
+        round();
+        assertThat(node.engine().alarms()).isEmpty();
+        Map<String, String> before = contents();
+        var _ = moment();
+        for (int i = 0; i < 40; i++) {
+            node.put("k" + i, bytes(-i, 12));
+        }
+        round();
+        Wave wave = Wave.find(history(), bucket, history().state(bucket), now()).orElseThrow();
+        assertThat(node.engine().alarms()).singleElement().extracting(Alarm::message).asString()
+                .contains("40 overwrites", wave.by(), "--to " + wave.before());
+
+        rollBack(wave.before());
+        round();
+        assertThat(contents()).isEqualTo(before);
+        assertThat(node.engine().alarms()).isEmpty();
+    }
+
+    @Nested
+    class AsAJob implements JobContract {
+        private RollbackJobs jobs;
+        private Instant empty;
+
+        @BeforeEach
+        void write() throws Exception {
+            protect(HISTORY);
+            empty = moment();
+            node.put("k", bytes(1, 10));
+            jobs = rollbacks();
+        }
+
+        @Override
+        public JobRunner<?> runner() {
+            return jobs;
+        }
+
+        @Override
+        public String create() throws Exception {
+            return jobs.plan(new Rollback.Selection(bucket, TestNode.BUCKET, empty, "", false, false)).id();
+        }
+
+        @Override
+        public boolean hasWorked() throws Exception {
+            return node.list().isEmpty();
+        }
+    }
+}
