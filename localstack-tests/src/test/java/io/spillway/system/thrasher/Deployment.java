@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
+import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.release.Release;
 import io.spillway.system.services.ModelledService;
 import io.spillway.system.services.ServiceModel;
@@ -162,18 +163,29 @@ final class Deployment {
             for (Target target : targetsOf(tenant.namespace)) {
                 String name = tenant.account + "-" + target.name();
                 applyPolicy(site, tenant, name, "*-" + name,
-                        "tier: " + (has(Feature.MIRRORS) && target.name().equals("t1") ? "[t0, t1]" : target.name()));
+                        "tier: " + (has(Feature.MIRRORS) && target.name().equals("t1") ? "[t0, t1]" : target.name()),
+                        protects() ? "protect: { target: %s, every: 10s, history: 1d }".formatted(target.name()) : "");
             }
         }
     }
 
     void applyPolicy(Site site, Tenant tenant, String name, String buckets, String action) throws Exception {
+        applyPolicy(site, tenant, name, buckets, action, "");
+    }
+
+    /** Whether the tenants' policies protect their buckets. Earlier releases cannot. */
+    boolean protects() {
+        return has(Feature.PROTECTION) && !has(Feature.PREVIOUS_RELEASE) && build.equals(PackagedAppliance.lib());
+    }
+
+    private void applyPolicy(Site site, Tenant tenant, String name, String buckets, String action, String more)
+            throws Exception {
         site.run(tenant.namespace, "policy apply --yes", Files.writeString(folder.resolve("policy.yaml"), """
                 apiVersion: spillway/v1
                 policy: %s
                 applies: { account: %s, containers: ["%s"] }
                 rules: [{ name: cold, when: 'object.key.startsWith("%s")', then: { %s } }]
-                """.formatted(name, tenant.account, buckets, ModelBucket.COLD, action)));
+                """.formatted(name, tenant.account, buckets, ModelBucket.COLD, action) + more));
     }
 
     void pair() throws Exception {

@@ -33,6 +33,8 @@ final class ModelBucket {
     Optional<Site> home = Optional.empty();
     /** The start of its last acknowledged backup. */
     Instant backedUp = Instant.EPOCH;
+    /** The last recovery point that was published for it. */
+    Instant protectedUntil = Instant.EPOCH;
 
     ModelBucket(Tenant tenant, String name) {
         this.tenant = tenant;

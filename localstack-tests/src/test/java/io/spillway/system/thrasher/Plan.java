@@ -37,6 +37,7 @@ record Plan(long seed, int steps, Set<String> without) {
         LONG_STALLS(20),
         UNREPLICATED_BUCKETS(50),
         CONFIGURED_SECONDARY(25),
+        PROTECTION(35),
         PREVIOUS_RELEASE(15);
         // spotless:on
 

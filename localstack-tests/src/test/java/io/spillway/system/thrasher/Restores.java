@@ -166,6 +166,11 @@ final class Restores {
             Instant point = report.of(bucket).map(entry -> report.point(entry.path("asOf"), bucket.backedUp))
                     .orElse(settings);
             bucket.facts().filter(fact -> !fact.tiered).forEach(fact -> fact.mayRollBackTo(point));
+            if (on.protects()) {
+                // A key whose last write did not arrive falls back, but not past the recovery point.
+                bucket.objects.values().stream().filter(fact -> !fact.tiered)
+                        .forEach(fact -> fact.mayRollBackTo(bucket.protectedUntil));
+            }
             bucket.home = bucket.home.map(_ -> restored);
         }
     }

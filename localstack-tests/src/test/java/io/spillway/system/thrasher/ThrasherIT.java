@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.system.appliance.PackagedAppliance;
@@ -28,6 +29,9 @@ class ThrasherIT {
     private static final String FIXED_SEEDS = "779,152";
     /** Its one step replicates, tiers, reads and recalls a large object across a line with faults. */
     private static final long WIDE_AREA_SEED = 1239;
+    /** Given only these actions and writes, it draws these in their order. */
+    private static final long PROTECTION_SEED = 123953;
+    private static final List<String> PROTECTION_STEPS = List.of("rollback", "await-recovery-point", "restore");
 
     private static List<String> listed(String property, String otherwise) {
         return Stream.of(System.getProperty(property, otherwise).split(",", -1)).filter(word -> !word.isEmpty())
@@ -47,8 +51,13 @@ class ThrasherIT {
         Stream<Plan> plans = seeds
                 .map(seed -> new Plan(seed, Integer.getInteger("thrasher.steps", minutes == 0 ? 8 : 16), without));
         return minutes == 0 && System.getProperty("thrasher.seeds") == null
-                ? Stream.concat(plans, Stream.of(new Plan(WIDE_AREA_SEED, 1, without)))
+                ? Stream.concat(plans, Stream.of(new Plan(WIDE_AREA_SEED, 1, without), protectionPlan()))
                 : plans;
+    }
+
+    private static Plan protectionPlan() {
+        return new Plan(PROTECTION_SEED, PROTECTION_STEPS.size(), Thrasher.ACTIONS.stream().map(Action::name)
+                .filter(name -> !PROTECTION_STEPS.contains(name) && !name.equals("write")).collect(Collectors.toSet()));
     }
 
     private static Path build() throws Exception {
