@@ -14,8 +14,8 @@ import io.spillway.line.Line;
  * How a bucket is used; may change while the target stays the same.
  *
  * @param storageClass S3's name of the class that objects are stored in
- * @param archived what may have to be restored before it is read; where the class is an archive, all else is stored in
- *        {@code STANDARD}
+ * @param archived the keys of object data; where the class has a minimum storage duration, all else is stored in
+ *        {@code STANDARD}, because backups are replaced within minutes and must be readable at once
  * @param dialect how the service differs from AWS
  * @param parts how large objects are cut
  * @param limits what bounds every call
@@ -108,6 +108,8 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
 
     /** The class in which the object of this key is stored. */
     String classOf(CloudKey key) {
-        return S3StorageClass.isArchive(storageClass) && !archived.test(key) ? S3StorageClass.STANDARD : storageClass;
+        return S3StorageClass.hasMinimumDuration(storageClass) && !archived.test(key)
+                ? S3StorageClass.STANDARD
+                : storageClass;
     }
 }

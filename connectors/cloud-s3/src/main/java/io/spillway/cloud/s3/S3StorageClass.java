@@ -39,6 +39,11 @@ public final class S3StorageClass {
         return RESTORED_FIRST.contains(storageClass);
     }
 
+    /** Whether an object is billed for 30 days or more, however soon it is deleted. */
+    static boolean hasMinimumDuration(String storageClass) {
+        return isArchive(storageClass) || Set.of("STANDARD_IA", "ONEZONE_IA", "GLACIER_IR").contains(storageClass);
+    }
+
     private static Stream<String> all() {
         return Stream.concat(READ_AT_ONCE.stream(), RESTORED_FIRST.stream());
     }

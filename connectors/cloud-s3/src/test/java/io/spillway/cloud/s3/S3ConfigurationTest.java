@@ -2,6 +2,7 @@ package io.spillway.cloud.s3;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cloud.api.CloudKey;
@@ -67,7 +68,11 @@ final class S3ConfigurationTest {
     void onlyWhatMayWaitGoesToAnArchive() {
         assertThat(classOf("DEEP_ARCHIVE", "a.pack")).isEqualTo("DEEP_ARCHIVE");
         assertThat(classOf("DEEP_ARCHIVE", "owner")).isEqualTo("STANDARD");
-        assertThat(classOf("STANDARD_IA", "owner")).isEqualTo("STANDARD_IA");
+        assertThat(List.of("STANDARD_IA", "ONEZONE_IA", "GLACIER_IR")).allSatisfy(minimum -> {
+            assertThat(classOf(minimum, "backup")).isEqualTo("STANDARD");
+            assertThat(classOf(minimum, "a.pack")).isEqualTo(minimum);
+        });
+        assertThat(classOf("INTELLIGENT_TIERING", "backup")).isEqualTo("INTELLIGENT_TIERING");
         assertThat(S3StorageClass.storedFor("GLACIER")).isEqualTo("GLACIER");
         assertThat(S3StorageClass.storedFor("cold")).isEqualTo("STANDARD");
         assertThatThrownBy(() -> S3StorageClass.storedFor("Deep-Archive")).hasMessageContaining("DEEP_ARCHIVE");
