@@ -37,10 +37,10 @@ public record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List
                 if (item instanceof Listing.Stored stored && name.isPresent()) {
                     StoredBackups.Entry copy = new StoredBackups.Entry(name.get(), stored.ref(), stored.length());
                     if (stored.key().value().startsWith(BackupKeys.namespaceFolder(cluster))) {
-                        namespace.add(copy);
+                        add(namespace, copy);
                     } else {
                         BackupKeys.container(stored.key()).ifPresent(
-                                container -> containers.computeIfAbsent(container, _ -> new ArrayList<>()).add(copy));
+                                container -> add(containers.computeIfAbsent(container, _ -> new ArrayList<>()), copy));
                     }
                 }
             }
@@ -50,6 +50,14 @@ public record Copies(List<StoredBackups.Entry> namespace, Map<ContainerRef, List
         namespace.sort(newestFirst);
         containers.values().forEach(copies -> copies.sort(newestFirst));
         return new Copies(namespace, containers);
+    }
+
+    /** Versions of one key are listed newest first. The oldest is Spillway's own, and the others have overwritten it. */
+    private static void add(List<StoredBackups.Entry> copies, StoredBackups.Entry copy) {
+        if (!copies.isEmpty() && copies.getLast().ref().key().equals(copy.ref().key())) {
+            copies.removeLast();
+        }
+        copies.add(copy);
     }
 
     public boolean isEmpty() {

@@ -24,7 +24,14 @@ record EarliestMarker(CloudStore store) implements OwnerMarker {
     public Optional<Owner> read() throws CloudException {
         Optional<Owner> best = Optional.empty();
         for (Listing.Item item : store.listAll(TargetOwnership.MARKER.value(), PAGE)) {
-            best = better(best, item);
+            try {
+                best = better(best, item);
+            } catch (CloudException.Refused e) {
+                // Foreign bytes, which whoever has the credentials can write, must not hide a locked marker.
+                if (OwnerMarker.locked(store).isEmpty()) {
+                    throw e;
+                }
+            }
         }
         return best;
     }

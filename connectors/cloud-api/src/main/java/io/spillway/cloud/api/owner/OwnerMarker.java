@@ -10,6 +10,10 @@ import io.spillway.cloud.api.CloudReader;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.CloudRemover;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.TargetCapabilities;
 
 /** The marker object: reading it, and writing it so that of rivals one wins. */
 sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, ExclusiveMarker {
@@ -38,5 +42,22 @@ sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, Exclusiv
                             "\"" + ref.key()
                                     + "\" is no marker that this version of Spillway can read; a newer one may have written it"));
         }
+    }
+
+    /** The newest version of the marker that is under object lock. */
+    static Optional<Owner> locked(CloudStore store) throws CloudException {
+        if (store.capabilities().versions() == TargetCapabilities.Versions.KEPT) {
+            for (Listing.Item item : store.listAll(TargetOwnership.MARKER.value(), CloudRemover.MAX_DELETES)) {
+                if (item instanceof Listing.Stored stored && stored.key().equals(TargetOwnership.MARKER)
+                        && store.recorded(stored.ref().ref()).lockedUntil().isPresent()) {
+                    try {
+                        return Optional.of(decode(store, stored.ref().ref()));
+                    } catch (CloudException.Refused _) {
+                        // Whoever has the credentials can lock foreign bytes too.
+                    }
+                }
+            }
+        }
+        return Optional.empty();
     }
 }
