@@ -4,7 +4,7 @@
 @param Visit visit
 @param CheckAnswer check
 @if(check.accepted())
-<p class="notice good"><strong>The policy is valid.</strong> ${Words.count(check.rules().size(), "rule")}: ${Words.list(check.rules())}.</p>
+<p class="notice good"><strong>The policy is valid.</strong> @if(check.rules().isEmpty())It protects, and has no rules.@else${Words.count(check.rules().size(), "rule")}: ${Words.list(check.rules())}.@endif</p>
 @if(visit.may("author"))
 <span hx-post="/editor/bill" hx-include="closest form" hx-trigger="load delay:400ms" hx-target="#bill"></span>
 <span hx-post="/editor/plan" hx-include="closest form" hx-trigger="load delay:700ms" hx-target="#plan"></span>

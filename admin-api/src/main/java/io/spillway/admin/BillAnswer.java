@@ -35,8 +35,14 @@ public record BillAnswer(@Nullable String simulation, String state, @Nullable St
     }
 
     private Volume volume(boolean deleting) {
-        List<Line> lines = rules.stream().filter(rule -> deletes(rule.action()) == deleting).toList();
+        List<Line> lines = rules.stream().filter(rule -> deletes(rule.action()) == deleting && !protects(rule.action()))
+                .toList();
         return new Volume(lines.stream().mapToLong(Line::objects).sum(), lines.stream().mapToLong(Line::bytes).sum());
+    }
+
+    /** Whether the action of a line copies objects and moves none. */
+    public static boolean protects(@Nullable String action) {
+        return action != null && action.startsWith("protect");
     }
 
     /** Whether the action of a line, of a week or of a planned rule deletes objects. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.fact.Facts.ElapsedFact;
@@ -63,6 +64,17 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
                 : rule).toList();
         return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers()), replicate, strict,
                 run, window, budget, minStay, brake, protect.qualified(prefix), moved);
+    }
+
+    /** The single targets that its rules and its protection write to. */
+    public Stream<String> targets() {
+        return Stream.concat(rules.stream().flatMap(
+                rule -> rule.then() instanceof Action.Tier tier ? tier.targets().stream() : Stream.empty()),
+                protect.target().stream()).distinct();
+    }
+
+    public Policy with(Protection other) {
+        return new Policy(name, applies, replicate, strict, run, window, budget, minStay, brake, other, rules);
     }
 
     /** The policy while the rules of these names make room. */

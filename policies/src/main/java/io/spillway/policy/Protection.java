@@ -1,8 +1,9 @@
 package io.spillway.policy;
 
-import io.spillway.policy.scope.QualifiedName;
 import java.time.Duration;
 import java.util.Optional;
+
+import io.spillway.policy.scope.QualifiedName;
 
 /**
  * What a policy's {@code protect} line asks for.
@@ -20,6 +21,11 @@ public record Protection(Optional<String> target, Duration every, Duration histo
 
     public boolean isOn() {
         return target.isPresent() || history.isPositive();
+    }
+
+    /** How often the locks on live data are extended. More often would cost requests, less often storage of deleted data. */
+    public Duration lockExtension() {
+        return Duration.ofDays(Math.clamp(history.toDays() / 2, 1, 30));
     }
 
     Protection qualified(String prefix) {

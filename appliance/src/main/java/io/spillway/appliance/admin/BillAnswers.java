@@ -50,14 +50,14 @@ public final class BillAnswers {
                 terms.already().entrySet().stream().sorted(Map.Entry.comparingByKey()).map(
                         target -> standing(target.getKey(), target.getValue(), terms)).toList(),
                 room,
-                Stream.concat(terms.warnings().stream(), bill.warnings().stream()).toList(),
+                Stream.of(bill.protection(), terms.warnings(), bill.warnings()).flatMap(List::stream).toList(),
                 bill.unread().isEmpty() ? null : new BillAnswer.Unread(unreadRows, bill.unread()));
     }
 
     private static Line line(Optional<RuleBill> rule, Sum sum, boolean allRead) {
         boolean known = !sum.staying().isEmpty() && sum.staying().stream().allMatch(Money::complete);
-        return new Line(text(rule, RuleBill::policy), text(rule, RuleBill::rule), text(rule, bill -> bill.action()
-                .toString()), text(rule, RuleBill::target),
+        return new Line(text(rule, RuleBill::policy), text(rule, RuleBill::rule), text(rule, RuleBill::does),
+                text(rule, RuleBill::target),
                 rule.flatMap(RuleBill::prices).map(prices -> prices.place().toString()).orElse(null), sum.objects(),
                 sum.bytes(), sum.requests(), sum.time().map(time -> round(time.toSeconds() / 3600.0)).orElse(null),
                 round(sum.once().amount()), amounts(sum.months()), round(sum.firstYear().amount()),

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.micronaut.core.annotation.Nullable;
+import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
@@ -115,11 +116,17 @@ public class PolicyPlanController {
     /** Does what was planned; refused if it would no longer do what the plan shows. */
     @Post("/{plan}/apply")
     @Needs(Role.AUTHOR)
-    PlanAnswer apply(@PathVariable String plan, @Nullable @Body Seen seen) throws TierException, ObjectStoreException {
+    PlanAnswer apply(HttpRequest<?> request, @PathVariable String plan, @Nullable @Body Seen seen)
+            throws TierException, ObjectStoreException {
         Planned planned = find(plan);
         if (seen != null && seen.text() != null && !planned.change().text().equals(Optional.of(seen.text()))) {
             throw new TierException(
                     "nothing was changed, because the text was edited after it was planned; wait until it is planned again");
+        }
+        Optional<String> cut = plans.historyCut(planned);
+        if (cut.isPresent() && !AccessFilter.key(request).role().includes(Role.OPERATOR)) {
+            throw new HttpStatusException(HttpStatus.FORBIDDEN, "nothing was changed, because this " + cut.get()
+                    + ", which needs the role operator; keep \"history\" and \"applies\", or ask an operator");
         }
         Optional<SitePair> site = pairs.flatMap(all -> all.find(RequestNamespace.current()));
         Set<ContainerRef> replicated = site.map(SitePair::chosen).orElse(Set.of());

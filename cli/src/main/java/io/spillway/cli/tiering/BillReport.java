@@ -60,14 +60,18 @@ public record BillReport(BillAnswer bill) {
         String some = total.objects() > bill.objects() ? " and those that are expected" : "";
         Volume moved = bill.moved();
         Volume deleted = bill.deleted();
-        return "Of %s (%s)%s, %,d (%s) move%s within a year from %s on. That costs %s once and %s in the first year."
+        return "Of %s (%s)%s, %,d (%s) move%s within a year from %s on. %s costs %s once and %s in the first year."
                 .formatted(Plural.count(bill.objects(), "object"), new DataSize(bill.bytes()), some, moved.objects(),
                         new DataSize(moved.bytes()),
                         deleted.objects() == 0
                                 ? ""
                                 : " and %,d (%s) are deleted".formatted(deleted.objects(),
                                         new DataSize(deleted.bytes())),
-                        MONTH.format(bill.from()), amount(total, total.oneOff()), amount(total, total.firstYear()))
+                        MONTH.format(bill.from()),
+                        bill.rules().stream().anyMatch(line -> BillAnswer.protects(line.action()))
+                                ? "With protection, that"
+                                : "That",
+                        amount(total, total.oneOff()), amount(total, total.firstYear()))
                 + staying(total) + unread();
     }
 

@@ -65,8 +65,10 @@ public final class PolicyCheckCommand extends ClientCommand {
 
     private static String text(PolicyFile policy, CheckAnswer found) {
         if (found.accepted()) {
-            return "%s: policy %s is valid; its rules: %s%n".formatted(policy.path(), found.policy(),
-                    String.join(", ", found.rules()))
+            return "%s: policy %s is valid; %s%n".formatted(policy.path(), found.policy(),
+                    found.rules().isEmpty()
+                            ? "it protects, and has no rules"
+                            : "its rules: " + String.join(", ", found.rules()))
                     + found.problems().stream().map(warning -> "warning: " + warning.message() + "\n")
                             .collect(Collectors.joining());
         }

@@ -160,7 +160,8 @@ public final class PolicyRunCommand extends ClientCommand {
                                 .formatted(run.looked(), Plural.count(run.objects(), "object"),
                                         Plural.count(run.containers(), "bucket"), run.staying()))))
                 .append('\n');
-        text.append(rules).append('\n');
+        text.append(run.rules().isEmpty() ? "It has no rules. Protection works continuously, and needs no run." : rules)
+                .append('\n');
         run.rules().forEach(rule -> text.append(Paragraph.of(fate(rule))));
         if (givenUp(run) > 0) {
             text.append(

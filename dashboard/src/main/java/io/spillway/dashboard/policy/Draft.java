@@ -85,7 +85,11 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
             CheckAnswer check = visit.call(PolicyCalls.check(text));
             if (check.accepted()) {
                 return new Draft(chosen.policy(), text,
-                        "A bucket has only one policy, so this draft adds the rule at the top of " + chosen.label()
+                        "A bucket has only one policy, so this draft adds "
+                                + (rule.condition().isEmpty()
+                                        ? "protection to all buckets of "
+                                        : "the rule at the top of ")
+                                + chosen.label()
                                 + ".",
                         others);
             }

@@ -11,6 +11,7 @@ import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 /**
  * A rule to start a policy from.
  *
+ * @param condition empty for the policy's {@code protect} line, which is no rule
  * @param action has {@code TARGET} in place of a target's name
  */
 public record RuleTemplate(String name, String description, String condition, String action) {
@@ -19,6 +20,7 @@ public record RuleTemplate(String name, String description, String condition, St
     private static final String HOLD = "{ hold: {} }";
     private static final String EXPIRE = "{ expire: {} }";
 
+    private static final String PROTECT = "{ target: TARGET, every: 60s, history: 7d }";
     public static final List<RuleTemplate> ALL = List.of(
             new RuleTemplate("tier old objects", "Moves objects older than 30 days.", "object.age > days(30)", TIER),
             new RuleTemplate("tier idle objects", "Moves objects unread for 90 days.", "object.idle > days(90)", TIER),
@@ -30,7 +32,10 @@ public record RuleTemplate(String name, String description, String condition, St
             new RuleTemplate("expire old logs", "Deletes objects under logs/ after a year.",
                     "object.key.startsWith(\"logs/\") && object.age > days(365)", EXPIRE),
             new RuleTemplate("keep five versions", "Deletes all but the five latest versions of each object.",
-                    "object.versions > 5", EXPIRE));
+                    "object.versions > 5", EXPIRE),
+            new RuleTemplate("protect",
+                    "Copies every write to the target within a minute, and keeps 7 days of history.",
+                    "", PROTECT));
 
     public boolean deletes() {
         return action.equals(EXPIRE);
@@ -41,11 +46,15 @@ public record RuleTemplate(String name, String description, String condition, St
         return deletes()
                 ? this
                 : new RuleTemplate(name, description, condition,
-                        target.map(to -> action.replace("TARGET", scalar(to))).orElse(HOLD));
+                        target.map(to -> action.replace("TARGET", scalar(to)))
+                                .orElse(condition.isEmpty() ? "{ history: 7d }" : HOLD));
     }
 
     RuleTemplate onlyIn(String bucket) {
-        return new RuleTemplate(name, description, "container == " + Facts.quoted(bucket) + " && " + condition, action);
+        return condition.isEmpty()
+                ? this
+                : new RuleTemplate(name, description, "container == " + Facts.quoted(bucket) + " && " + condition,
+                        action);
     }
 
     String asPolicy(String policy, String account, List<String> buckets) {
@@ -55,10 +64,9 @@ public record RuleTemplate(String name, String description, String condition, St
                 applies:
                   account: %s
                   containers: [%s]
-                rules:
-                  %s
+                %s
                 """.formatted(policy, scalar(account),
-                buckets.stream().map(Facts::quoted).collect(Collectors.joining(", ")), block(name, 2));
+                buckets.stream().map(Facts::quoted).collect(Collectors.joining(", ")), asKey());
     }
 
     /** Inserts this rule before a policy's first rule, and preserves its comments and layout. */
@@ -66,8 +74,13 @@ public record RuleTemplate(String name, String description, String condition, St
         if (!(YamlReader.read(policy) instanceof Yaml.Mapping root)) {
             return policy;
         }
-        return root.entries().stream().filter(entry -> entry.key().equals("rules")).findFirst()
-                .map(rules -> insertAt(policy, rules.value().at())).orElse(policy);
+        return root.entries().stream().filter(entry -> entry.key().equals("rules") && !condition.isEmpty()).findFirst()
+                .map(rules -> insertAt(policy, rules.value().at()))
+                .orElseGet(() -> policy.stripTrailing() + "\n" + asKey() + "\n");
+    }
+
+    private String asKey() {
+        return condition.isEmpty() ? "protect: " + action : "rules:\n  " + block(name, 2);
     }
 
     private String insertAt(String policy, Yaml.Position list) {

@@ -23,8 +23,21 @@ class RuleTemplateTest {
     void everyTemplateIsValidWithAndWithoutATarget() {
         for (RuleTemplate template : RuleTemplate.ALL) {
             for (Optional<String> target : List.of(Optional.of("cold"), Optional.<String>empty())) {
-                assertThat(rules(template.to(target).asPolicy("archive", "default", List.of("*")))).hasSize(1);
+                assertThat(rules(template.to(target).asPolicy("archive", "default", List.of("*"))))
+                        .hasSize(template.name().equals("protect") ? 0 : 1);
             }
+        }
+    }
+
+    @Test
+    void protectionAndRulesAreAddedToEachOther() throws Exception {
+        RuleTemplate rule = RuleTemplate.ALL.getFirst().to(Optional.of("cold"));
+        RuleTemplate protect = RuleTemplate.ALL.getLast().to(Optional.of("cold"));
+
+        for (String text : List.of(rule.insertInto(protect.asPolicy("p", "default", List.of("*"))),
+                protect.onlyIn("media").insertInto(rule.asPolicy("p", "default", List.of("*"))))) {
+            assertThat(rules(text)).hasSize(1);
+            assertThat(text).contains("\nprotect: { target: cold,");
         }
     }
 

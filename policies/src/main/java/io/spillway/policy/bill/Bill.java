@@ -20,12 +20,16 @@ import io.spillway.policy.price.Tariff;
  * @param rules that move something, in the order of the policy
  * @param weeks what moves when; the first is due at once
  * @param warnings what an author should know before the policy is in force
+ * @param protection what {@code protect} costs, with the parts that are in no sum
  * @param unread why objects are missing in it, if any are
  */
 public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBill> rules, List<Week> weeks,
-        List<String> warnings, List<String> unread) {
+        List<String> warnings, List<String> protection, List<String> unread) {
+    /** Stands for a rule's name in the line of a policy's {@code protect}. */
+    public static final String PROTECT = "(protect)";
 
     public Bill {
+        protection = List.copyOf(protection);
         unread = List.copyOf(unread);
         rules = List.copyOf(rules);
         weeks = List.copyOf(weeks);
@@ -33,20 +37,20 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
     }
 
     static Bill of(long objects, long bytes, long lately, List<RuleBill> rules, List<Week> weeks,
-            List<String> warnings) {
+            List<String> warnings, List<String> protection) {
         return new Bill(objects, bytes, lately, Sum.of(rules.stream().map(RuleBill::sum).toList()), rules, weeks,
-                warnings, List.of());
+                warnings, protection, List.of());
     }
 
     /** The same bill with more to know before. */
     public Bill with(List<String> more) {
         return new Bill(objects, bytes, lately, total, rules, weeks,
-                Stream.concat(warnings.stream(), more.stream()).toList(), unread);
+                Stream.concat(warnings.stream(), more.stream()).toList(), protection, unread);
     }
 
     /** The same bill, of which some objects could not be read. */
     public Bill lacking(List<String> reasons) {
-        return new Bill(objects, bytes, lately, total, rules, weeks, warnings, reasons);
+        return new Bill(objects, bytes, lately, total, rules, weeks, warnings, protection, reasons);
     }
 
     /** One bill for several policies. */
@@ -57,7 +61,8 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
                         bills.stream().mapToLong(Bill::lately).sum(),
                         bills.stream().flatMap(bill -> bill.rules().stream()).toList(),
                         bills.stream().flatMap(bill -> bill.weeks().stream()).toList(),
-                        bills.stream().flatMap(bill -> bill.warnings().stream()).distinct().toList())
+                        bills.stream().flatMap(bill -> bill.warnings().stream()).distinct().toList(),
+                        bills.stream().flatMap(bill -> bill.protection().stream()).distinct().toList())
                         .lacking(bills.stream().flatMap(bill -> bill.unread().stream()).toList());
     }
 
@@ -66,8 +71,11 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
      *
      * @param prices of the target, if there are any
      */
-    public record RuleBill(String policy, String rule, Action action, String target, Optional<Tariff> prices,
-            Sum sum) {}
+    public record RuleBill(String policy, String rule, Action action, String target, Optional<Tariff> prices, Sum sum) {
+        public String does() {
+            return rule.equals(PROTECT) ? "protect to " + target : action.toString();
+        }
+    }
 
     /** What goes to a target in a week, or comes from it. {@code expected} bytes are of objects that are not written yet. */
     public record Week(String policy, String rule, Action action, String target, int week, long objects, long bytes,

@@ -33,6 +33,8 @@ final class Line {
     /** How long the target is paid for at least. */
     private final Duration least;
 
+    /** Whether protection has put what comes from here into the target already, and pays for it. */
+    final boolean copied;
     Lot moved = Lot.NONE;
     /** What moving home does not pay back in ten years. */
     Lot useless = Lot.NONE;
@@ -60,7 +62,8 @@ final class Line {
         static final Way FROM_HERE = new Way(HERE, HERE);
     }
 
-    Line(Action action, String target, Terms terms, Months months, long usefulFrom) {
+    Line(Action action, String target, Terms terms, Months months, long usefulFrom, boolean copied) {
+        this.copied = copied;
         this.action = action;
         this.target = target;
         this.terms = terms;
@@ -108,6 +111,9 @@ final class Line {
             return;
         }
         left.computeIfAbsent(way, _ -> new Days(terms.from())).add(lot, at);
+        if (isCopied(way)) {
+            return;
+        }
         List<Duration> since = new ArrayList<>(List.of(least));
         tariff.ifPresent(prices -> prices.watched().unread().forEach(unread -> since.add(
                 Duration.ofDays(unread.days()))));
@@ -167,9 +173,12 @@ final class Line {
         if (week <= WEEKS) {
             seen[week] = seen[week].plus(lot);
         }
-        fetched.merge(way.from(), lot, Lot::plus);
         kept.add(lot, from, until);
         instead(way).add(lot, from, until);
+        if (isCopied(way)) {
+            return;
+        }
+        fetched.merge(way.from(), lot, Lot::plus);
         double paidUntil = Math.max(until, months.passed(at.plus(least)));
         paid.add(lot, from, paidUntil);
         if (tariff.isPresent()) {
@@ -178,6 +187,15 @@ final class Line {
                 paid.addUnread(stage++, lot, months.passed(at.plus(Duration.ofDays(unread.days()))), paidUntil);
             }
         }
+    }
+
+    private boolean isCopied(Way way) {
+        return copied && way.from().equals(HERE);
+    }
+
+    /** What has to be uploaded. */
+    Lot sent() {
+        return copied ? fetched.values().stream().reduce(Lot.NONE, Lot::plus) : moved;
     }
 
     private int week(Instant at) {

@@ -66,6 +66,10 @@ public final class Simulation {
     private final Arrivals arrivals;
     private final RuleNotices notices;
     private final boolean expires;
+    /** What is protected in its target already. */
+    private Lot alreadyCopied = Lot.NONE;
+    /** The copies that protection makes; empty without a target for them. */
+    private final Optional<Line> copies;
     private double objects;
     private double bytes;
 
@@ -79,6 +83,8 @@ public final class Simulation {
         this.notices = new RuleNotices(policy, terms.from());
         this.expires = policy.rules().stream().anyMatch(rule -> rule.then() instanceof Action.Expire);
         this.outlooks = new Outlooks(policy);
+        this.copies = policy.protect().target().map(target -> lines.computeIfAbsent(new Where(Bill.PROTECT, target),
+                _ -> new Line(new Action.Tier(target, Duration.ZERO), target, terms, months, 0, false)));
         this.several = policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance).map(
                 action -> ((Action.Tier) action).target()).distinct().count() > 1
                 || expires;
@@ -144,6 +150,7 @@ public final class Simulation {
 
     /** Counts each move of an object until the bill ends, and how long it stays where that takes it. */
     private void follow(Next next, String origin, Instant begin, Function<String, Lot> lots, boolean expected) {
+        copies.ifPresent(line -> protect(line, next, origin, begin, lots.apply(line.target), expected));
         String place = origin;
         Instant since = begin;
         Optional<Due> due = next.from(since, moves(place));
@@ -179,6 +186,28 @@ public final class Simulation {
         }
     }
 
+    /** Counts an object's copy until a rule moves it to another target, or until its history ends after a rule deleted it. */
+    private void protect(Line line, Next next, String origin, Instant begin, Lot lot, boolean expected) {
+        if (!origin.equals(Line.HERE)) {
+            alreadyCopied = origin.equals(line.target) ? alreadyCopied.plus(lot) : alreadyCopied;
+            return;
+        }
+        Instant copied = expected ? begin : terms.from();
+        if (expected) {
+            line.expect(lot, copied, Way.FROM_HERE);
+        } else {
+            line.add(lot, copied, Way.FROM_HERE);
+        }
+        next.from(begin, Moves.FROM_HERE)
+                .flatMap(due -> target(due).equals(line.target)
+                        ? next.from(later(due.at()), moves(line.target))
+                        : Optional.of(due))
+                .filter(due -> due.at().isBefore(months.end()) && !(due.then() instanceof Action.Recall))
+                .ifPresent(due -> line.leave(lot, copied, (due.at().isAfter(begin) ? due.at() : begin)
+                        .plus(due.then() instanceof Action.Expire ? policy.protect().history() : Duration.ZERO),
+                        Way.FROM_HERE));
+    }
+
     private static Moves moves(String place) {
         return place.equals(Line.HERE) ? Moves.FROM_HERE : new Moves(Optional.of(place));
     }
@@ -196,15 +225,19 @@ public final class Simulation {
         if (!due.rule().equals(latest.rule()) || !target.equals(latest.target())) {
             latest = new Where(due.rule(), target);
             latestLine = lines.computeIfAbsent(latest, _ -> new Line(due.then(), target, terms, months,
-                    usefulFrom(target)));
+                    usefulFrom(target), due.then() instanceof Action.Tier && isProtectedIn(target)));
         }
         return Objects.requireNonNull(latestLine);
+    }
+
+    private boolean isProtectedIn(String target) {
+        return policy.protect().target().filter(target::equals).isPresent();
     }
 
     /** Without a price for staying, every move may be of use. */
     private long usefulFrom(String target) {
         Tariff there = terms.targets().get(target);
-        return there == null || terms.here().isEmpty()
+        return there == null || terms.here().isEmpty() || isProtectedIn(target)
                 ? 0
                 : Worth.leastSize(there, terms.here().get(), terms.layout().in(target), horizon())
                         .orElse(Long.MAX_VALUE);
@@ -265,7 +298,8 @@ public final class Simulation {
             whole.bytes += part.bytes;
             whole.notices.join(part.notices);
             part.lines.forEach((where, line) -> whole.lines.computeIfAbsent(where,
-                    _ -> new Line(line.action, line.target, whole.terms, whole.months, 0)).join(line));
+                    _ -> new Line(line.action, line.target, whole.terms, whole.months, 0, line.copied)).join(line));
+            whole.alreadyCopied = whole.alreadyCopied.plus(part.alreadyCopied);
         }
         return whole.bill();
     }
@@ -273,7 +307,11 @@ public final class Simulation {
     private Bill bill() {
         List<RuleBill> rules = new ArrayList<>();
         List<Week> weeks = new ArrayList<>();
-        List<String> warnings = new ArrayList<>(policy.budget().note().filter(_ -> !lines.isEmpty()).stream().toList());
+        List<String> warnings = new ArrayList<>(
+                policy.budget().note().filter(_ -> lines.size() > copies.stream().count()).stream().toList());
+        Optional<Sum> copying = copies.map(this::sum);
+        copies.ifPresent(line -> rules.add(new RuleBill(policy.name(), Bill.PROTECT, line.action, line.target,
+                tariff(line), copying.orElseThrow())));
         for (Rule rule : policy.rules()) {
             if (rule.then() instanceof Action.Store(String storagePolicy)) {
                 warnings.add("rule \"" + rule.name() + "\" is not in the estimate: it moves objects to storage policy "
@@ -284,7 +322,7 @@ public final class Simulation {
                     Sum sum = sum(line);
                     rules.add(new RuleBill(policy.name(), rule.name(), rule.then(), line.target, tariff(line), sum));
                     weeks.addAll(weeks(rule, line));
-                    if (!(line.action instanceof Action.Expire)) {
+                    if (!(line.action instanceof Action.Expire) && line.sent().objects() > 0) {
                         warnings.addAll(new Traps(rule.name(), line, terms, months, sum).found());
                     }
                 }
@@ -298,7 +336,8 @@ public final class Simulation {
         }
         policy.rules().stream().filter(rule -> !acting.contains(rule.name()))
                 .forEach(rule -> idle(rule).ifPresent(warnings::add));
-        return Bill.of(Math.round(objects), Math.round(bytes), arrivals.trend(), rules, weeks, warnings);
+        return Bill.of(Math.round(objects), Math.round(bytes), arrivals.trend(), rules, weeks, warnings,
+                new ProtectionCost(policy, terms).notes(copying, alreadyCopied));
     }
 
     /** Why a rule has no line in the bill, where no other warning says so. */
@@ -325,10 +364,11 @@ public final class Simulation {
         }
         boolean out = line.action instanceof Action.Tier;
         Lot moved = line.moved;
+        Lot sent = line.sent();
         Optional<Tariff> tariff = tariff(line);
         Money once = tariff.map(prices -> out
                 ? line.fetched.entrySet().stream().map(from -> leaving(from.getKey(), from.getValue(), prices))
-                        .reduce(prices.uploads(moved.remote(), moved.parts()), Money::plus)
+                        .reduce(prices.uploads(sent.remote(), sent.parts()), Money::plus)
                 : prices.reading(new Stock(moved.objects(), moved.bytes(), 0, 0, List.of(0.0, 0.0)), 1))
                 .orElse(Money.UNKNOWN);
         List<Money> months = each(month -> out
@@ -336,14 +376,15 @@ public final class Simulation {
                 : here(line.kept, month).orElse(Money.ZERO)
                         .minus(tariff.map(prices -> month(line, prices, month)).orElse(
                                 Money.UNKNOWN)));
-        List<Money> staying = out && terms.here().isPresent()
+        // A protective copy saves nothing here, so it has no break-even.
+        List<Money> staying = out && terms.here().isPresent() && !copies.equals(Optional.of(line))
                 ? each(month -> staying(line, month))
                 : List.of();
         return Sum.of(Math.round(moved.objects()), Math.round(moved.bytes()),
-                Math.round(out ? (moved.remote() + moved.parts()) * copies(line.target) : moved.objects()),
+                Math.round(out ? (sent.remote() + sent.parts()) * copies(line.target) : moved.objects()),
                 terms.bytesPerSecond() == 0
                         ? Optional.empty()
-                        : Optional.of(Duration.ofSeconds(Math.round(moved.bytes() / terms.bytesPerSecond()))),
+                        : Optional.of(Duration.ofSeconds(Math.round(sent.bytes() / terms.bytesPerSecond()))),
                 once, months, staying, Math.round(line.useless.objects()), Math.round(line.useless.bytes()));
     }
 

@@ -1,5 +1,13 @@
 package io.spillway.policy.check;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+
 import io.spillway.policy.Budget;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Protection;
@@ -17,13 +25,6 @@ import io.spillway.policy.yaml.Problems;
 import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.YamlReader;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.regex.Pattern;
 
 /** Checks the text of policies. Safe for many threads; making one costs some tens of milliseconds, so keep it. */
 public final class PolicyChecker {
@@ -106,7 +107,8 @@ public final class PolicyChecker {
             case CheckResult.Accepted(Policy policy) -> new Standing.Whole(policy);
             case CheckResult.Rejected(List<Problem> problems) ->
                 new Standing.Frozen(Policy.holding(name, scopeOf(text), readTop(text, PolicyChecker::site),
-                        readTop(text, PolicyChecker::strict).isPresent()), problems);
+                        readTop(text, PolicyChecker::strict).isPresent())
+                        .with(readTop(text, PolicyChecker::protection).orElse(Protection.NONE)), problems);
         };
     }
 
@@ -123,8 +125,15 @@ public final class PolicyChecker {
         }
     }
 
+    /** A frozen policy keeps its history, which would otherwise be destroyed. */
+    private static Optional<Protection> protection(Fields policy, Problems problems) {
+        return Optional
+                .of(new ProtectionReader(new ActionReader(Optional.empty(), Optional.empty(), problems), problems)
+                        .read(policy));
+    }
+
     /** A field at the top of a policy whose rules this release refuses. */
-    private static Optional<String> readTop(String text, BiFunction<Fields, Problems, Optional<String>> field) {
+    private static <T> Optional<T> readTop(String text, BiFunction<Fields, Problems, Optional<T>> field) {
         try {
             return Fields.of("a policy", YamlReader.read(text), KEYS, LATER, new Problems())
                     .flatMap(policy -> field.apply(policy, new Problems()));
@@ -161,7 +170,8 @@ public final class PolicyChecker {
                             + "\" contradicts \"requires: { site: " + site
                             + " }\": a site that gets the changes of a bucket deletes what is deleted here",
                             "leave \"replicate\" out; site " + site + " then keeps what it has"));
-            return name.isEmpty() || applies.isEmpty() || (rules.isEmpty() && !protect.isOn()) ? Optional.empty()
+            return name.isEmpty() || applies.isEmpty() || (rules.isEmpty() && !protect.isOn())
+                    ? Optional.empty()
                     : Optional
                             .of(new Policy(name.get(), applies.get(), replicate, strict, run, window, budget, minStay,
                                     brake, protect, rules.stream().map(

@@ -1,15 +1,16 @@
 package io.spillway.policy.check;
 
-import io.spillway.policy.DurationText;
-import io.spillway.policy.Protection;
-import io.spillway.policy.yaml.Fields;
-import io.spillway.policy.yaml.Problems;
-import io.spillway.policy.yaml.Yaml;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+
+import io.spillway.policy.DurationText;
+import io.spillway.policy.Protection;
+import io.spillway.policy.yaml.Fields;
+import io.spillway.policy.yaml.Problems;
+import io.spillway.policy.yaml.Yaml;
 
 /** Reads a policy's {@code protect}. */
 record ProtectionReader(ActionReader actions, Problems problems) {
@@ -37,18 +38,26 @@ record ProtectionReader(ActionReader actions, Problems problems) {
             }
         }
         Protection usual = Protection.NONE;
-        return new Protection(fields.optionalText("target", REMEDY).filter(actions::isKnown).map(Yaml.Scalar::text),
-                duration(fields, "every", Protection.MIN_EVERY, MAX_EVERY).orElse(usual.every()),
-                duration(fields, "history", MIN_HISTORY, Duration.ofDays(3650)).orElse(usual.history()),
+        return new Protection(fields.optionalText("target", REMEDY).filter(this::isOneTarget).map(Yaml.Scalar::text),
+                duration(fields, "every", Protection.MIN_EVERY, MAX_EVERY, "10s to 1d").orElse(usual.every()),
+                duration(fields, "history", MIN_HISTORY, Duration.ofDays(3650), "10m to 10y").orElse(usual.history()),
                 fields.optional("keep").flatMap(actions::keepLocal).orElse(usual.keepLocal()), lock(fields));
     }
 
-    private Optional<Duration> duration(Fields fields, String key, Duration least, Duration most) {
+    private boolean isOneTarget(Yaml.Scalar target) {
+        if (target.text().contains("+")) {
+            problems.add(target.at(), "\"" + target.text() + "\" is no target", "name one target");
+            return false;
+        }
+        return actions.isKnown(target);
+    }
+
+    private Optional<Duration> duration(Fields fields, String key, Duration least, Duration most, String range) {
         Optional<Duration> read = fields.optionalText(key, DurationText.REMEDY)
                 .flatMap(written -> TimesReader.duration(written, problems));
         read.filter(time -> time.compareTo(least) < 0 || time.compareTo(most) > 0)
                 .ifPresent(time -> problems.add(fields.at(key), "\"" + key + "\" is " + DurationText.written(time),
-                        "write from " + DurationText.written(least) + " to " + DurationText.written(most)));
+                        "write from " + range));
         return read;
     }
 
@@ -56,7 +65,8 @@ record ProtectionReader(ActionReader actions, Problems problems) {
         String remedy = "write \"lock: true\", or leave it out";
         Optional<Yaml.Scalar> written = fields.optionalText("lock", remedy);
         written.filter(value -> !List.of("true", "false").contains(value.text().toLowerCase(Locale.ROOT)))
-                .ifPresent(value -> problems.add(value.at(), "\"" + value.text() + "\" is neither true nor false", remedy));
+                .ifPresent(value -> problems.add(value.at(), "\"" + value.text() + "\" is neither true nor false",
+                        remedy));
         return written.filter(value -> value.text().equalsIgnoreCase("true")).isPresent();
     }
 }

@@ -37,6 +37,12 @@ public record Glob(String pattern) {
         return row[name.length()];
     }
 
+    /** True only if this matches every name that the other does. It may miss that where both have wildcards. */
+    boolean includes(Glob other) {
+        // The other's wildcards are read as characters, which is sound unless a "?" here takes a "*" there.
+        return equals(other) || (!(pattern.contains("?") && other.pattern.contains("*")) && matches(other.pattern));
+    }
+
     /** Whether some name is matched by both. */
     public boolean overlaps(Glob other) {
         String a = pattern;

@@ -26,6 +26,12 @@ public record Scope(String account, List<Glob> containers) {
                 theirs -> new Overlap(account, mine, theirs))).findFirst();
     }
 
+    /** The first of these patterns that may match a container which the other scope does not cover. */
+    public Optional<Glob> outside(Scope other) {
+        return containers.stream().filter(mine -> !other.concerns(account)
+                || other.containers.stream().noneMatch(theirs -> theirs.includes(mine))).findFirst();
+    }
+
     private boolean concerns(String other) {
         return account.equals(other) || account.equals(QualifiedName.prefix(other) + ANY_ACCOUNT);
     }

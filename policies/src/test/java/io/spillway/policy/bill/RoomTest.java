@@ -15,7 +15,9 @@ class RoomTest {
     private static final Instant NOW = Instant.parse("2026-12-21T00:00:00Z");
 
     private static Room room(long free, Week... weeks) {
-        return Room.of(new Bill(9, 900, 400, Bill.Sum.of(List.of()), List.of(), List.of(weeks), List.of(), List.of()),
+        return Room.of(
+                new Bill(9, 900, 400, Bill.Sum.of(List.of()), List.of(), List.of(weeks), List.of(), List.of(),
+                        List.of()),
                 NOW, free);
     }
 
@@ -48,7 +50,8 @@ class RoomTest {
 
     @Test
     void nothingIsFullWhereNothingComes() {
-        Room room = Room.of(new Bill(0, 0, 0, Bill.Sum.of(List.of()), List.of(), List.of(), List.of(), List.of()), NOW,
+        Room room = Room.of(
+                new Bill(0, 0, 0, Bill.Sum.of(List.of()), List.of(), List.of(), List.of(), List.of(), List.of()), NOW,
                 1);
 
         assertThat(room.staying()).isEmpty();

@@ -103,7 +103,13 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      */
     public record Found(Buckets buckets, long objects, Map<String, RuleEffect> rules, Amount holdsEnding,
             Amount movesEnding, Map<String, Amount> fetched, List<Braked> braked, List<Uncopied> uncopied,
-            List<Effect> examples, List<String> problems, List<String> notices) {}
+            List<Effect> examples, List<String> problems, List<String> notices) {
+        /** The same with these notices first. */
+        public Found after(List<String> first) {
+            return new Found(buckets, objects, rules, holdsEnding, movesEnding, fetched, braked, uncopied, examples,
+                    problems, Stream.concat(first.stream(), notices.stream()).toList());
+        }
+    }
 
     /** @param reason why, and what can be done */
     public record Uncopied(ContainerName bucket, long objects, String reason) {}

@@ -72,6 +72,12 @@ public final class RetentionGaps {
         return gaps;
     }
 
+    /** Why {@code protect: { lock: true }} would not work with this target, and what to do. Asks the target. */
+    public Optional<String> cannotLock(String target) {
+        return cause(target, locks::ask).map(cause -> "\"lock: true\" cannot protect objects in target " + target + ", "
+                + cause.why() + "; " + cause.remedy() + ", or leave \"lock\" out");
+    }
+
     private boolean holdsRetained(ContainerRef container, String target) throws ObjectStoreException {
         RemoteObjects.RetainedWalk walk = objects.retained(container);
         for (var page = walk.next(); page.isPresent(); page = walk.next()) {

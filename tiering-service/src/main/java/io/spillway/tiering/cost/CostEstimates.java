@@ -104,9 +104,9 @@ public final class CostEstimates implements AutoCloseable {
     }
 
     private static List<String> targetsOf(Stream<Policy> policies) {
-        return policies.flatMap(policy -> policy.rules().stream())
-                .flatMap(rule -> rule.then() instanceof Action.Tier tier ? Stream.of(tier.target()) : Stream.empty())
-                .toList();
+        return policies.flatMap(policy -> Stream.concat(policy.rules().stream()
+                .flatMap(rule -> rule.then() instanceof Action.Tier tier ? Stream.of(tier.target()) : Stream.empty()),
+                policy.protect().target().stream())).toList();
     }
 
     /** Ends a bill that nobody waits for any more. */

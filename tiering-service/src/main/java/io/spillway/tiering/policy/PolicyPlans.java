@@ -23,13 +23,17 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
+import io.spillway.policy.bill.Bill;
+import io.spillway.policy.bill.Terms;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.plan.PolicyBill;
 import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.plan.PolicyPlan.Amount;
 import io.spillway.tier.plan.PolicyPlan.Buckets;
 import io.spillway.tier.plan.PolicyPlan.Found;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.cost.price.BillRequest;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.policy.BackgroundScans.State;
 
@@ -84,7 +88,8 @@ public final class PolicyPlans implements AutoCloseable {
      * @param at the instant that decides what moves now
      */
     public Planned plan(Policy policy, String text, Optional<Instant> at) throws TierException, ObjectStoreException {
-        Optional<String> obstacle = policies.obstacle(policy);
+        Optional<String> obstacle = policies.obstacle(policy).or(() -> policy.protect().target()
+                .filter(_ -> policy.protect().lock()).flatMap(engine.retentionGaps()::cannotLock));
         if (obstacle.isPresent()) {
             throw new TierException(obstacle.get());
         }
@@ -106,7 +111,35 @@ public final class PolicyPlans implements AutoCloseable {
         var plan = new PolicyPlan(candidates, transitions, engine.copies(), policies.newest(policy), next,
                 at.orElseGet(clock::instant));
         return planned(reads.begin(new Change(policy, text, plan, basis(plan)),
-                course -> plan.find(course::looked, course::goesOn)));
+                course -> plan.find(course::looked, course::goesOn).after(protectionCost(next, course))));
+    }
+
+    /** Reads the buckets once more, since the plan itself looks only at objects that a rule may match. */
+    private List<String> protectionCost(Optional<PolicyVersion> next, BackgroundScans.Course<Found> course)
+            throws ObjectStoreException {
+        if (next.isEmpty() || !next.get().policy().protect().isOn()) {
+            return List.of();
+        }
+        try {
+            Terms terms = prices.terms(new BillRequest(Map.of(), Optional.empty(), 0, new Terms.Growth.None(),
+                    Optional.empty(), Optional.empty(), 0).staying(prices.disks()), clock.instant(), Map.of())
+                    .inOneCurrency(next.get().policy().protect().target().stream().toList());
+            Bill bill = PolicyBill.of(candidates, next.get(), terms).make(new PolicyBill.Course() {
+                @Override
+                public boolean goesOn() {
+                    return course.goesOn();
+                }
+            });
+            return Stream.concat(bill.protection().stream(), bill.unread().stream()).toList();
+        } catch (TierException e) {
+            return List.of("protection cannot be priced: " + e.getMessage());
+        }
+    }
+
+    /** What the change does to a history, if it shortens or ends one. */
+    public Optional<String> historyCut(Planned planned) {
+        return HistoryCuts.of(policies.inForce(), planned.change().policy(),
+                planned.change().plan().to().map(PolicyVersion::policy));
     }
 
     private static Planned planned(BackgroundScans.Read<Change, Found> read) {
@@ -128,6 +161,8 @@ public final class PolicyPlans implements AutoCloseable {
         List<String> warnings = new ArrayList<>(planned.change().plan().to()
                 .map(version -> policies.goingNowhere(version.policy())).orElse(List.of()));
         warnings.addAll(found.notices());
+        historyCut(planned).ifPresent(cut -> warnings.add("this " + cut
+                + ". Versions that are no longer covered are destroyed, so only an operator can apply it"));
         Buckets buckets = planned.change().basis().buckets();
         Optional<String> before = planned.change().plan().from().flatMap(version -> version.policy().replicate());
         Optional<String> after = planned.change().plan().to().flatMap(version -> version.policy().replicate());

@@ -13,7 +13,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.PolicyRecords.PolicyRecord;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -161,7 +163,24 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** Why a policy whose text is in order cannot be put in force here now, and what to do. */
     public Optional<String> obstacle(Policy policy) {
-        return overlap(policy).or(() -> strangeSite(policy));
+        return overlap(policy).or(() -> strangeSite(policy)).or(() -> unprotectable(policy));
+    }
+
+    private Optional<String> unprotectable(Policy policy) {
+        if (policy.protect().isOn()) {
+            try {
+                directory.levels().require(FormatLevel.V25, "\"protect\"");
+            } catch (ObjectStoreException.UpgradeUnfinished e) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            }
+        }
+        String protects = "policy " + policy.name() + " would protect to target ";
+        return policy.protect().target().filter(prices::isArchive)
+                .map(target -> protects + target + ", whose class is an archive: a restore would wait hours for every"
+                        + " object; name a target that can be read at once")
+                .or(() -> policy.protect().target().filter(this::isEmptied)
+                        .map(target -> protects + target + ", which is being emptied; name another target, or keep"
+                                + " this one with: spillway job cancel evacuation:" + target));
     }
 
     /** The name of the other site, if there is one. */
@@ -313,8 +332,7 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** The targets being emptied to which a policy would move objects. */
     Stream<String> emptied(Policy policy) {
-        return policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance)
-                .flatMap(action -> ((Action.Tier) action).targets().stream()).distinct().filter(this::isEmptied);
+        return policy.targets().filter(this::isEmptied);
     }
 
     /**
@@ -351,11 +369,10 @@ public final class PolicyRegistry implements PolicyVersions {
         return "site of policy " + policy;
     }
 
-    /** The policies in force with a rule that moves objects to this target, or keeps a copy there. */
+    /** The policies in force that move objects to this target, keep a copy there, or protect to it. */
     public List<String> movingTo(String target) {
-        return inForce().stream().map(PolicyVersion::policy).filter(policy -> policy.rules().stream()
-                .anyMatch(rule -> rule.then() instanceof Action.Tier tier && tier.targets().contains(target)))
-                .map(Policy::name).toList();
+        return inForce().stream().map(PolicyVersion::policy)
+                .filter(policy -> policy.targets().anyMatch(target::equals)).map(Policy::name).toList();
     }
 
     @Override

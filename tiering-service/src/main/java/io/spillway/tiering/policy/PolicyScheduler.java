@@ -187,6 +187,12 @@ public final class PolicyScheduler implements AutoCloseable {
                     "policy " + policy.name() + " deletes or replicates, so it does not run from a file."
                             + " Put it in force with \"spillway policy apply FILE\", then run it by its name");
         }
+        if (policy.protect().isOn()
+                || HistoryCuts.of(policies.inForce(), policy.name(), Optional.of(policy)).isPresent()
+                || policies.newest(policy.name()).filter(former -> former.policy().protect().isOn()).isPresent()) {
+            throw new TierException("policy " + policy.name() + " sets or changes protection, so it does not run from a"
+                    + " file. Put it in force with \"spillway policy apply FILE\"");
+        }
         // Scripts of the first release keep running the policies that its migration paused.
         boolean inForce = records.timing(policy.name()).filter(timing -> !timing.pausedByImport()).isPresent();
         if (inForce) {

@@ -58,6 +58,7 @@ public record PolicyTable(PolicyRegistry policies, PolicyRecords records, SiteDi
     @Override
     public boolean protects(String id) {
         return policies.isPaused(id)
+                || policies.newest(id).filter(version -> version.policy().protect().history().isPositive()).isPresent()
                 || policies.newest(id).stream().flatMap(version -> version.policy().rules().stream())
                         .anyMatch(rule -> rule.then() instanceof Rule.Action.Hold);
     }

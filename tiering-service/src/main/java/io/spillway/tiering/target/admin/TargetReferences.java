@@ -60,7 +60,10 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     private List<String> pointing(String target, boolean targetIsLost) throws ObjectStoreException {
         List<String> uses = new ArrayList<>();
         policies.movingTo(target).forEach(policy -> uses.add("policy " + policy
-                + " has a rule that moves objects there (change the rule first)"));
+                + (policies.newest(policy).flatMap(version -> version.policy().protect().target())
+                        .equals(Optional.of(target))
+                                ? " protects its buckets there (change its \"protect\" first)"
+                                : " has a rule that moves objects there (change the rule first)")));
         long objects = 0;
         long paired = 0;
         long moves = 0;

@@ -1,0 +1,154 @@
+package io.spillway.appliance.admin;
+
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.PlanAnswer;
+import io.spillway.appliance.configuration.AdminConfiguration;
+import io.spillway.appliance.configuration.HostPort;
+import io.spillway.appliance.credentials.AccessKeyGenerator;
+import io.spillway.appliance.credentials.AdminKeys;
+import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cli.tiering.PolicyPlanCommand;
+import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.policy.Policy;
+import io.spillway.policy.check.CheckResult;
+import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tiering.policy.PolicyRegistry;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** A policy's {@code protect} through the admin API. */
+class ProtectRoutesTest {
+    private static final Secret TOKEN = new Secret("the-token-of-this-test");
+
+    @TempDir
+    private Path folder;
+    private TierOnDisk tier;
+    private AdminServer server;
+    private AdminClient operator;
+    private AdminClient author;
+
+    @BeforeEach
+    void start() throws Exception {
+        tier = TierOnDisk.open(folder);
+        var keys = new AdminKeys(new AdminKeys.KeyFile(folder), TOKEN, new SecureRandom(), Clock.systemUTC());
+        server = AdminFixture.start(
+                new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
+                keys, OneObjectView.FACTS, new AdminFixture.Ports(new OneObjectView(), tier.keys(),
+                        new AccessKeyGenerator(new SecureRandom()), tier.quotas(), Clock.systemUTC(), tier.routes(),
+                        tier.metrics(new OneObjectView())));
+        operator = AdminClient.at(server.address(), TOKEN, Optional.empty());
+        author = AdminClient.at(server.address(), keys.create("anna", AdminKeys.Role.AUTHOR), Optional.empty());
+        tier.createBucket("raw-1");
+    }
+
+    @AfterEach
+    void stop() {
+        author.close();
+        operator.close();
+        server.close();
+        tier.close();
+    }
+
+    @Test
+    void onlyAnOperatorShortensOrEndsAHistory() throws Exception {
+        apply(author, plan(text("raw-1", "{ history: 1d }")));
+        apply(author, plan(text("raw-*", "{ history: 7d }")));
+        Map<String, Object> rulesOnly = Map.of("text", policy("raw-*")
+                + "rules: [{ name: all, when: 'true', then: { hold: {} } }]");
+
+        for (Map<String, Object> cut : List.of(text("raw-*", "{ history: 6d }"), text("raw-?", "{ history: 8d }"),
+                rulesOnly, Map.<String, Object>of("remove", "safe"))) {
+            PlanAnswer plan = plan(cut);
+            assertThat(plan.warnings()).anyMatch(warning -> warning.contains("only an operator"));
+            assertThatThrownBy(() -> apply(author, plan)).hasMessageContainingAll("history of policy safe",
+                    "role operator");
+        }
+        assertThatThrownBy(() -> author.post("/v1/policies/runs",
+                Map.of("text", rulesOnly.get("text"), "dryRun", false))).hasMessageContaining("changes protection");
+        assertThat(history()).isEqualTo(Duration.ofDays(7));
+
+        apply(operator, plan(text("raw-*", "{ history: 6d }")));
+        assertThat(history()).isEqualTo(Duration.ofDays(6));
+    }
+
+    @Test
+    void aTargetHasToBeFitForProtectionAndStaysWhileItIsUsed() throws Exception {
+        addTarget("cold");
+        addTarget("old");
+        tier.put("raw-1", "a", new byte[2048]);
+        assertThatThrownBy(() -> plan(text("*", "{ target: cold, history: 7d, lock: true }")))
+                .hasMessageContainingAll("target cold, which has no object lock", "leave \"lock\" out");
+
+        PlanAnswer plan = plan(text("*", "{ target: cold }"));
+        assertThat(plan.warnings().getFirst()).startsWith("protection copies 1 object (2.0 KiB) to target cold");
+        apply(author, plan);
+
+        assertThatThrownBy(() -> tier.routes().targets().remove("cold")).hasMessageContaining("policy safe protects");
+        tier.routes().targets().empty("old", Optional.of(new Evacuation("cold", false)));
+        assertThatThrownBy(() -> plan(text("*", "{ target: old }"))).hasMessageContaining("is being emptied");
+        operator.post("/v1/targets", Map.of("name", "deep", "type", "directory", "settings",
+                Map.of("path", folder.resolve("deep").toString(), "class", "DEEP_ARCHIVE")));
+        assertThatThrownBy(() -> plan(text("*", "{ target: deep }"))).hasMessageContaining("class is an archive");
+    }
+
+    @Test
+    void protectionWaitsForTheEndOfAnUpgrade() {
+        var upgrading = (RegistryDirectory) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[]{RegistryDirectory.class}, (_, method, arguments) -> method.getName().equals("levels")
+                        ? (FormatLevels) () -> FormatLevel.V24
+                        : method.invoke(tier.engine(), arguments));
+        var policies = new PolicyRegistry(tier.routes().records(), null, tier.routes().prices(), Map.of(),
+                _ -> Set.of(),
+                upgrading, tier.engine().candidates(), Clock.systemUTC());
+        String text = policy("*") + "protect: { history: 7d }";
+        Policy policy = ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, text)).policy();
+
+        assertThatThrownBy(() -> policies.register(policy, text)).hasMessageContainingAll("level 25", "upgrade finish");
+    }
+
+    private void addTarget(String name) throws Exception {
+        operator.post("/v1/targets",
+                Map.of("name", name, "type", "directory", "settings", Map.of("path", folder.resolve(name).toString())));
+    }
+
+    private Duration history() {
+        return tier.routes().policies().newest("safe").orElseThrow().policy().protect().history();
+    }
+
+    private static String policy(String buckets) {
+        return "apiVersion: spillway/v1\npolicy: safe\napplies: { containers: ['" + buckets + "'] }\n";
+    }
+
+    private static Map<String, Object> text(String buckets, String protect) {
+        return Map.of("text", policy(buckets) + "protect: " + protect);
+    }
+
+    private PlanAnswer plan(Map<String, Object> change) throws Exception {
+        return PolicyPlanCommand.complete(author, change, new PrintWriter(Writer.nullWriter()));
+    }
+
+    private static void apply(AdminClient client, PlanAnswer plan) throws Exception {
+        client.post("/v1/policy-plans/" + plan.plan() + "/apply", Map.of());
+    }
+}

@@ -1,0 +1,43 @@
+package io.spillway.tiering.policy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.policy.DurationText;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+
+/** Finds the changes of policies that shorten or end a history. Only an operator may make those. */
+final class HistoryCuts {
+    private HistoryCuts() {}
+
+    /**
+     * Compares patterns and not bucket names, because a deleted bucket has a history too.
+     *
+     * @param next empty if the policy is to end
+     * @return what the change does to a history; empty if every history stays at least as long
+     */
+    static Optional<String> of(List<PolicyVersion> inForce, String name, Optional<Policy> next) {
+        return inForce.stream().map(PolicyVersion::policy)
+                // A policy also replaces the other site's idle policies that it overlaps.
+                .filter(former -> former.name().equals(name)
+                        || next.flatMap(policy -> policy.applies().overlapWith(former.applies())).isPresent())
+                .filter(former -> former.protect().history().isPositive())
+                .flatMap(former -> cut(former, next).stream()).findFirst();
+    }
+
+    private static Optional<String> cut(Policy former, Optional<Policy> next) {
+        Duration before = former.protect().history();
+        Duration after = next.map(policy -> policy.protect().history()).orElse(Duration.ZERO);
+        String history = "the history of policy " + former.name();
+        if (after.compareTo(before) < 0) {
+            return Optional.of(after.isZero()
+                    ? "ends " + history
+                    : "shortens %s from %s to %s".formatted(history, DurationText.written(before),
+                            DurationText.written(after)));
+        }
+        return former.applies().outside(next.orElseThrow().applies())
+                .map(glob -> "may end " + history + " for buckets " + glob);
+    }
+}
