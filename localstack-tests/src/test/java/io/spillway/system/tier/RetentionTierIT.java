@@ -2,6 +2,7 @@ package io.spillway.system.tier;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -13,7 +14,9 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import com.backblaze.b2.client.contentSources.B2ByteArrayContentSource;
 import com.backblaze.b2.client.structures.B2FileVersion;
+import com.backblaze.b2.client.structures.B2UploadFileRequest;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.b2.B2Simulator;
@@ -33,6 +36,7 @@ import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Objects under compliance retention in a target, against somebody who has the target's own credentials. */
@@ -48,6 +52,45 @@ final class RetentionTierIT {
 
         /** Removes every version that the target lets go. */
         abstract void destroyAll() throws Exception;
+
+        /** Puts a delete marker over the key. */
+        abstract void hide(String key) throws Exception;
+
+        /** Puts foreign bytes over the key. */
+        abstract void overwrite(String key) throws Exception;
+
+        @Test
+        void aProtectedBucketWithLockSurvivesDeletionsOverwritesAndDeleteMarkers() throws Exception {
+            addTarget();
+            put("ledger", LEDGER);
+            tierAll();
+            Path policy = policy("{ tier: cold }");
+            Files.writeString(policy, "protect: { target: cold, history: 7d, lock: true }\n",
+                    StandardOpenOption.APPEND);
+            done(spillway("policy", "apply", policy, "--yes"));
+            Poll.awaitThat("the namespace, which comes last, is locked", PATIENCE,
+                    () -> quietly(
+                            () -> locks().keySet().stream().filter(key -> key.contains("/namespace/")).count()) > 0);
+            assertThat(locks().values()).allMatch(Instant.now().plus(Duration.ofDays(7))::isBefore);
+            stop();
+
+            destroyAll();
+            Set<String> locked = locks().keySet();
+            for (String key : locked) {
+                overwrite(key);
+            }
+            data = folder.resolve("restored");
+            assertThat(restore().out()).contains("raw-films", "taken over: cold").doesNotContain("cannot be used");
+            for (String key : locked) {
+                hide(key);
+            }
+            data = folder.resolve("restored-again");
+            assertThat(restore().out()).contains("raw-films", "taken over: cold").doesNotContain("cannot be used");
+
+            launch = ApplianceProcess.Launch.on(data);
+            serve();
+            assertThat(get("ledger")).isEqualTo(LEDGER);
+        }
 
         @Override
         List<String> inTarget() throws Exception {
@@ -138,6 +181,16 @@ final class RetentionTierIT {
                     "aws_access_key_id = test\naws_secret_access_key = test\n");
             return List.of("--type", "s3", "--bucket", bucket, "--endpoint", cloud.server().endpoint().toString(),
                     "--credentials", credentials.toString());
+        }
+
+        @Override
+        void hide(String key) {
+            cloud.client().deleteObject(ask -> ask.bucket(bucket).key(key));
+        }
+
+        @Override
+        void overwrite(String key) {
+            cloud.client().putObject(put -> put.bucket(bucket).key(key), RequestBody.fromString("foreign"));
         }
 
         private List<ObjectVersion> versions() {
@@ -235,6 +288,18 @@ final class RetentionTierIT {
                 }
             }
             return locks;
+        }
+
+        @Override
+        void hide(String key) throws Exception {
+            cloud.hide(bucket, key);
+        }
+
+        @Override
+        void overwrite(String key) throws Exception {
+            cloud.client().uploadSmallFile(
+                    B2UploadFileRequest.builder(cloud.client().getBucketOrNullByName(bucket).getBucketId(), key,
+                            "text/plain", B2ByteArrayContentSource.build("foreign".getBytes(UTF_8))).build());
         }
 
         @Override

@@ -38,6 +38,7 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
+import io.spillway.tier.retention.HistoryLocks;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.TargetCircuitBreaker;
 import io.spillway.tier.target.Targets;
@@ -67,6 +68,7 @@ public final class RemoteCollector {
     private final Garbage garbage;
     private final BackupMaker backups;
     private final PackRewrites rewrites;
+    private final HistoryLocks locks;
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     private final CollectSettings settings;
@@ -98,12 +100,14 @@ public final class RemoteCollector {
     }
 
     /** @param silent whether a target is known not to answer */
-    public RemoteCollector(Garbage garbage, BackupMaker backups, PackRewrites rewrites, Targets targets,
+    public RemoteCollector(Garbage garbage, BackupMaker backups, PackRewrites rewrites, HistoryLocks locks,
+            Targets targets,
             TargetCircuitBreaker breaker, Predicate<String> silent, CollectSettings settings, Tools tools) {
         this.silent = silent;
         this.garbage = garbage;
         this.backups = backups;
         this.rewrites = rewrites;
+        this.locks = locks;
         this.targets = targets;
         this.breaker = breaker;
         this.settings = settings;
@@ -352,6 +356,14 @@ public final class RemoteCollector {
         Optional<Target> others = targets.findReadOnly(targetOf(note));
         if (others.isPresent()) {
             return leave(container, note, others.get());
+        }
+        if (note instanceof RemoteBytes bytes) {
+            Optional<Instant> locked = locks.lockedUntil(container, bytes.remote());
+            if (locked.isPresent()) {
+                garbage.defer(container, new RemoteBytes(note.id(), locked.get().truncatedTo(ChronoUnit.MILLIS),
+                        bytes.remote(), bytes.refusal(), bytes.wayBack()));
+                return new Count(0, 1);
+            }
         }
         Finding finding = switch (note) {
             case LocalChunks _,ExpiredVersions _ ->

@@ -12,6 +12,7 @@ import io.spillway.tier.audit.AuditPorts;
 import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.backup.StoredBackups;
+import io.spillway.tier.collect.PackMerges;
 import io.spillway.tier.collect.PackRewrites;
 import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.evacuate.Evacuator;
@@ -32,11 +33,13 @@ import io.spillway.tier.recall.RecallWalk;
 import io.spillway.tier.recall.Recaller;
 import io.spillway.tier.recall.RequestedRecalls;
 import io.spillway.tier.release.Releaser;
+import io.spillway.tier.retention.HistoryLocks;
 import io.spillway.tier.retention.RetentionKeeper;
 import io.spillway.tier.run.ExpiryBrakeAlarms;
 import io.spillway.tier.run.InlineHolds;
 import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.run.PressureRelief;
+import io.spillway.tier.run.ProtectedBuckets;
 import io.spillway.tier.run.Spending;
 import io.spillway.tier.schedule.PendingRestores;
 import io.spillway.tier.target.TargetCircuitBreaker;
@@ -52,7 +55,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
         ArchiveRestores restores,
         Auditor auditor,
         RecallRequests requests, RecallJobs jobs, PendingRestores resting, ClientsFirst clients,
-        RetentionKeeper retention, PlanNotices notices) {
+        RetentionKeeper retention, HistoryLocks locks, PackMerges merges, PlanNotices notices) {
     /** @param planned told when something has been planned */
     static EngineParts of(TieringPorts ports, EngineSettings settings, TieringTools tools, Runnable planned) {
         Clock clock = tools.clock();
@@ -94,6 +97,9 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 new RetentionKeeper.Directory(directory.candidates(), directory.objects(), directory.backups(),
                         directory.levels(), peers),
                 ports.targets(), backups, breaker, alarms, clock);
+        var protectedBuckets = new ProtectedBuckets(ports.policies(), directory.candidates(), ports.targets(), peers);
+        var locks = new HistoryLocks(protectedBuckets, directory.objects(), directory.backups(), backups, breaker,
+                alarms, clock);
         var releaser = new Releaser(journal, ports.targets(), breaker,
                 new Releaser.Safety(gate, backups, ports.store().chunks(), former, retention),
                 new Releaser.Tools(alarms, clock, failpoints));
@@ -105,6 +111,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
         var collector = new RemoteCollector(ports.led().garbage(), backups,
                 new PackRewrites(moves, context::deadUntil, restores, ports.policies()::price,
                         settings.collect().grace(), alarms),
+                locks,
                 ports.targets(), breaker,
                 target -> watch.silentSince(target).isPresent(), settings.collect(),
                 new RemoteCollector.Tools(directory.time(), failpoints, alarms));
@@ -129,7 +136,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 watch,
                 evacuator, ahead, copies, restores, auditor, requests, jobs,
                 new PendingRestores(restores, name -> isArchive(ports.targets(), name), clock), clients, retention,
-                notices);
+                locks, new PackMerges(protectedBuckets, directory.objects(), moves, backups, breaker, clock), notices);
     }
 
     private static boolean isArchive(Targets targets, String name) {

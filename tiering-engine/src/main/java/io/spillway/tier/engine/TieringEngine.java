@@ -39,12 +39,14 @@ import io.spillway.tier.audit.Auditor;
 import io.spillway.tier.backup.BackupReport;
 import io.spillway.tier.backup.BackupsAfterMoves;
 import io.spillway.tier.backup.FullBackup;
+import io.spillway.tier.collect.PackMerges;
 import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.protect.ProtectionPorts;
 import io.spillway.tier.protect.Protector;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests;
+import io.spillway.tier.retention.HistoryLocks;
 import io.spillway.tier.retention.RetentionGaps;
 import io.spillway.tier.run.IntentCounts;
 import io.spillway.tier.run.RequestedMoves;
@@ -119,6 +121,8 @@ public final class TieringEngine implements AutoCloseable {
                         onLeader(protector.copies()::look).onlyIf(this::isOurTurn)),
                 PeriodicTask.of("tiering-copies", interval, onLeader(parts.copies()::lookAgain)),
                 PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.EVERY, this::backUpMovedChunks),
+                PeriodicTask.diskBound("tiering-merges", PackMerges.EVERY, onLeader(parts.merges()::look)),
+                PeriodicTask.of("tiering-locks", interval, onLeader(parts.locks()::look)),
                 PeriodicTask.of("tiering-retention", interval, onLeader(parts.retention()::look)));
         tasks.forEach(PeriodicTask::startNow);
         parts.jobs().start();
@@ -269,6 +273,14 @@ public final class TieringEngine implements AutoCloseable {
     /** Has the remote garbage that is due now collected in the background. */
     void beginToCollect() throws ObjectStoreException {
         parts.collector().begin();
+    }
+
+    HistoryLocks locks() {
+        return parts.locks();
+    }
+
+    PackMerges merges() {
+        return parts.merges();
     }
 
     /** Collects the remote garbage that is due now. */

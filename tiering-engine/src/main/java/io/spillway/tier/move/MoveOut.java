@@ -18,6 +18,7 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
@@ -298,6 +299,15 @@ public final class MoveOut {
             return work.apply(fetched::open);
         } catch (ObjectStoreException | IOException e) {
             return new Progress.Waiting(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Moves what is alive in small packs into a common one; see {@link Repacker#merge}. */
+    public void merge(Target target, Candidates.ContainerEntry container,
+            Map<RemoteObject, List<Candidates.Candidate>> packs, long download)
+            throws ObjectStoreException, CloudException, IOException {
+        try (var _ = room.take("in " + target.name(), mebibytes(target.name()))) {
+            new Repacker(context, target).merge(container, packs, limits(target.name()).bytes(), download);
         }
     }
 

@@ -144,6 +144,22 @@ public final class Packer {
         return version.isPresent() && pointsThere(container, version.get(), pack) ? version : Optional.empty();
     }
 
+    /** Whether each version is one metachunk. */
+    boolean areSingle(ContainerRef container, List<Generation> versions) throws ObjectStoreException {
+        for (Generation version : versions) {
+            if (metachunks.of(container, version).filter(all -> all.size() == 1).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Versions of a pack that have a local copy, from which their readers take them. */
+    List<Repacker.Living> local(Candidates.ContainerEntry container, List<Generation> versions, RemoteObject pack) {
+        return versions.stream().map(version -> new Repacker.Living(identity(container, version), version,
+                () -> read(container, version, pack))).toList();
+    }
+
     private boolean pointsThere(ContainerRef container, Generation version, RemoteObject pack)
             throws ObjectStoreException {
         return metachunks.of(container, version).orElse(List.of())

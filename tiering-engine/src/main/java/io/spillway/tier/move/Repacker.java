@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader.CloudContent;
@@ -15,6 +16,8 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -34,6 +37,7 @@ import io.spillway.tier.target.Target;
  * once, whole. If it is damaged, each object is read alone, as its readers do.
  */
 final class Repacker {
+
     private final MoveContext context;
     private final Target target;
 
@@ -63,9 +67,45 @@ final class Repacker {
             throw new IOException(
                     "its encryption key was destroyed, so its deleted data is unreadable; it is removed with its last object");
         }
+        return rewrite(container, List.of(old), living(container, old));
+    }
+
+    /**
+     * Moves what is alive in small packs of one encryption key into a common one. A pack is downloaded only if one of its versions has no
+     * local copy.
+     *
+     * @param packs each with all its versions
+     * @param capacity of the new pack; compressed packs may hold far more than their own length
+     * @param download the length of the largest pack that is worth downloading
+     */
+    void merge(ContainerEntry container, Map<RemoteObject, List<Candidate>> packs, long capacity, long download)
+            throws ObjectStoreException, CloudException, IOException {
+        List<RemoteObject> merged = new ArrayList<>();
+        List<Living> alive = new ArrayList<>();
+        long room = capacity;
+        for (Map.Entry<RemoteObject, List<Candidate>> pack : packs.entrySet()) {
+            List<Generation> versions = pack.getValue().stream().map(Candidate::generation).toList();
+            long length = versions.stream().mapToLong(Generation::length).sum();
+            boolean local = pack.getValue().stream().allMatch(Candidate::local);
+            if (length <= room && (local || pack.getKey().length() <= download)
+                    && context.packer().areSingle(container.ref(), versions)) {
+                alive.addAll(local
+                        ? context.packer().local(container, versions, pack.getKey())
+                        : living(container.ref(), pack.getKey()));
+                merged.add(pack.getKey());
+                room -= length;
+            }
+        }
+        if (merged.size() > 1) {
+            // What is damaged stays in its pack, where the audit finds it.
+            Repacked _ = rewrite(container.ref(), merged, alive);
+        }
+    }
+
+    private Repacked rewrite(ContainerRef container, List<RemoteObject> old, List<Living> alive)
+            throws ObjectStoreException, CloudException, IOException {
         boolean all = true;
         List<Generation> damaged = new ArrayList<>();
-        List<Living> alive = living(container, old);
         long bytes = alive.stream().mapToLong(object -> object.identity().length()).sum();
         Iterator<Living> living = alive.iterator();
         while (living.hasNext()) {
@@ -123,10 +163,10 @@ final class Repacker {
         return bytes.toByteArray();
     }
 
-    private boolean commit(ContainerRef container, RemoteObject old, PackSender sender, List<Generation> versions)
+    private boolean commit(ContainerRef container, List<RemoteObject> old, PackSender sender, List<Generation> versions)
             throws ObjectStoreException, CloudException, IOException {
         // A pack is named after an object that was in it from the beginning.
-        PackName name = PackName.of(target.cloudKey(old.key())).orElseThrow();
+        PackName name = PackName.of(target.cloudKey(old.getFirst().key())).orElseThrow();
         PackSender.Sent sent = sender.send(container, new IntentId(name.intent()), name.keyId());
         return context.journal()
                 .repack(new Rewritten(container, target.storageClass(), sent.expected(), old, sent.remote(),

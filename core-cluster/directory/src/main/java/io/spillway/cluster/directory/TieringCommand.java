@@ -131,9 +131,11 @@ public sealed interface TieringCommand extends ContainerCommand {
      *
      * @param expected as in {@link CommitPack}, and so is {@code deadUntil}
      * @param former the key of the pack that they are in
+     * @param others the keys of further packs that they are in; from format level 25 on
      * @param storageClass of the other one
      */
-    record Repack(ContainerRef container, long expected, String former, String storageClass, RemoteObject remote,
+    record Repack(ContainerRef container, long expected, String former, Optional<List<String>> others,
+            String storageClass, RemoteObject remote,
             Evidence evidence,
             Instant deadUntil, List<InPack> versions, Graces graces) implements TieringCommand {
         public Repack {

@@ -66,6 +66,15 @@ public interface RemoteObjects {
     /** The one that holds the bytes of a version; empty if none does. */
     Optional<Held> holding(ContainerRef container, VersionId version) throws ObjectStoreException;
 
+    /**
+     * The versions that are read from these remote objects, expired ones too. It reads the container from its newest version backwards,
+     * in short reads, until it has as many as the objects count.
+     */
+    List<Packed> versionsIn(ContainerRef container, List<Held> objects) throws ObjectStoreException;
+
+    /** @param object the id of a remote object */
+    record Packed(long object, Candidates.Candidate version) {}
+
     /** The sequence of the container's last change, if the container has object lock. */
     OptionalLong lastChangeIfLocking(ContainerRef container) throws ObjectStoreException;
 

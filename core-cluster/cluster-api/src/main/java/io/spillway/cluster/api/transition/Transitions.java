@@ -96,18 +96,20 @@ public interface Transitions {
      * What was alive in a pack, in a new one.
      *
      * @param storageClass that it has, and its objects from now on
-     * @param expected and the rest as in {@link SharedPack}
+     * @param formers the packs that the versions leave; several only from format level 25 on
+    * @param expected and the rest as in {@link SharedPack}
      * @param versions whose keys, with {@value #BESIDE} bytes for each, have no more than {@value #KEYS} bytes together
      */
-    record Rewritten(ContainerRef container, String storageClass, long expected, RemoteObject former,
-            RemoteObject remote, Evidence evidence,
-            Instant deadUntil, List<Generation> versions, List<PackEntry> places) {
+    record Rewritten(ContainerRef container, String storageClass, long expected, List<RemoteObject> formers,
+            RemoteObject remote, Evidence evidence, Instant deadUntil, List<Generation> versions,
+            List<PackEntry> places) {
         /** So many fit one command. */
         public static final int KEYS = 128 << 10;
         /** What stands there beside a key. */
         public static final int BESIDE = 64;
 
         public Rewritten {
+            formers = List.copyOf(formers);
             versions = List.copyOf(versions);
             places = List.copyOf(places);
         }

@@ -41,6 +41,7 @@ import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -210,6 +211,8 @@ public interface ContainerReads extends HistoryReads {
 
     /** Goes on with a look for locked versions, by one step. */
     Optional<ObjectKey> locked(LockedWalk walk);
+
+    List<RemoteObjects.Packed> packed(PackedWalk walk);
 
     /** Goes on with a look for the remote objects of versions under compliance retention, by one step. */
     List<Retained> retained(LockedWalk walk);

@@ -44,6 +44,7 @@ import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -432,6 +433,11 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     @Override
     public Optional<ObjectKey> locked(LockedWalk walk) {
         return walk.step(file);
+    }
+
+    @Override
+    public List<RemoteObjects.Packed> packed(PackedWalk walk) {
+        return walk.next(file);
     }
 
     @Override

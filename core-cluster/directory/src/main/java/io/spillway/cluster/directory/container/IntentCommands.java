@@ -1,9 +1,11 @@
 package io.spillway.cluster.directory.container;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -132,17 +134,18 @@ final class IntentCommands {
             return new Outcome.Moved(0);
         }
         long pack = PackTable.next(tx.file());
-        long former = 0;
+        Set<String> formers = new HashSet<>(command.others().orElse(List.of()));
+        formers.add(command.former());
         Share moved = Share.NONE;
-        Share leaving = Share.NONE;
+        Map<Long, Share> leaving = new TreeMap<>();
         try (var intents = new IntentTable.Writer(tx)) {
             for (InPack each : command.versions()) {
                 Optional<VersionRow> version = VersionTable.kept(tx.file(), each.key(), each.version())
                         .filter(found -> found.value().placement() != Placement.LOCAL);
                 long there = version.isPresent() ? MetachunkTable.pack(tx.file(), version.get().raw()) : 0;
                 // Another rewrite, or a recall and a move, may have been quicker.
-                if (version.isPresent() && PackTable.get(tx.file(), there).object().key().equals(command.former())) {
-                    leaving = leaving.plus(MetachunkTable.share(tx.file(), version.get().raw()));
+                if (version.isPresent() && formers.contains(PackTable.get(tx.file(), there).object().key())) {
+                    leaving.merge(there, MetachunkTable.share(tx.file(), version.get().raw()), Share::plus);
                     MetachunkTable.setRemote(tx, version.get().raw(), pack, List.of(each.place()));
                     if (version.get().value().placement() == Placement.REMOTE) {
                         VersionTable.place(tx, version.get(), Placement.REMOTE, command.remote().target(),
@@ -152,7 +155,6 @@ final class IntentCommands {
                             command.evidence());
                     // Backups that do not know of it are of no use when the former pack goes.
                     tx.record(Change.Kind.TIERED, version.get());
-                    former = there;
                     moved = moved.plus(new Share(1, each.place().length()));
                 }
             }
@@ -163,7 +165,8 @@ final class IntentCommands {
                     PackEntry.bytes(command.versions().stream().map(InPack::place).toList()),
                     Optional.of(command.deadUntil()).filter(_ -> left > 0));
             GarbageTable.forget(tx, expected.get().id());
-            GarbageTable.noteShare(tx, former, leaving, Optional.empty(), tx.after(command.graces().remote()));
+            leaving.forEach((former, share) -> GarbageTable.noteShare(tx, former, share, Optional.empty(),
+                    tx.after(command.graces().remote())));
         }
         return new Outcome.Moved(moved.versions());
     }

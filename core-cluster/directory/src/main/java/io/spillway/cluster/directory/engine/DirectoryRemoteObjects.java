@@ -1,7 +1,11 @@
 package io.spillway.cluster.directory.engine;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -17,6 +21,7 @@ import io.spillway.cluster.directory.TieringCommand.NoteProofs;
 import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.ContainerSettings;
 import io.spillway.cluster.directory.container.LockedWalk;
+import io.spillway.cluster.directory.container.PackedWalk;
 
 /** Remote objects and their proofs, in the container files. */
 final class DirectoryRemoteObjects implements RemoteObjects {
@@ -47,6 +52,22 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     @Override
     public Optional<Held> holding(ContainerRef container, VersionId version) throws ObjectStoreException {
         return router.read(container, reads -> reads.remoteObject(version));
+    }
+
+    @Override
+    public List<Packed> versionsIn(ContainerRef container, List<Held> objects) throws ObjectStoreException {
+        long wanted = objects.stream().mapToLong(Held::versions).sum();
+        // A version is older than its pack, give or take what the clocks of two nodes differ by.
+        var walk = new PackedWalk(objects.stream().map(Held::id).collect(Collectors.toSet()), objects.stream()
+                .map(held -> held.first().at()).max(Comparator.naturalOrder()).orElse(Instant.EPOCH)
+                .plus(Duration.ofHours(1)));
+        // One that is overwritten meanwhile may be met twice.
+        Map<VersionId, Packed> found = new LinkedHashMap<>();
+        while (found.size() < wanted && !walk.isOver()) {
+            router.read(container, reads -> reads.packed(walk))
+                    .forEach(packed -> found.put(packed.version().generation().version(), packed));
+        }
+        return List.copyOf(found.values());
     }
 
     @Override

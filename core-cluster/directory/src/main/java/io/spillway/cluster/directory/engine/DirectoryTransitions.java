@@ -120,7 +120,10 @@ final class DirectoryTransitions implements Transitions {
             versions.add(new InPack(version.key(), version.version(), pack.places().get(i)));
         }
         Outcome outcome = router
-                .propose(new Repack(pack.container(), pack.expected(), pack.former().key(), pack.storageClass(),
+                .propose(new Repack(pack.container(), pack.expected(), pack.formers().getFirst().key(),
+                        Optional.of(pack.formers().stream().skip(1).map(RemoteObject::key).toList())
+                                .filter(others -> !others.isEmpty()),
+                        pack.storageClass(),
                         pack.remote(), pack.evidence(), pack.deadUntil(), versions, router.settings().graces()));
         return ((Outcome.Moved) outcome.applied()).versions();
     }

@@ -1,0 +1,163 @@
+package io.spillway.tier.collect;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.move.MoveOut;
+import io.spillway.tier.move.PackLimits;
+import io.spillway.tier.pack.PackName;
+import io.spillway.tier.run.ProtectedBuckets;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.TargetCircuitBreaker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Merges the small packs of protected buckets, which get one each round. A merge takes one upload; an audit would ask for
+ * each pack again and again. A look reads one page of each bucket's packs, and makes one merge of them at most. For one thread.
+ */
+public final class PackMerges {
+    /** At a round every 10 seconds, a bucket gets a quarter of {@link #MOST} packs in this time. */
+    public static final Duration EVERY = Duration.ofMinutes(10);
+    /** With fewer, the new pack would soon be merged again. */
+    static final int FEWEST = 64;
+    /** Their keys have to fit one entry of the log, beside those of their versions. */
+    private static final int MOST = 256;
+    /** A pack is small with less than this fraction of the target's limits. */
+    private static final int FRACTION = 16;
+    /** To download more from a cloud costs more than the requests of audits that it saves in a year. */
+    private static final long DOWNLOAD = 32 << 10;
+    private static final Logger LOG = LoggerFactory.getLogger(PackMerges.class);
+
+    private final ProtectedBuckets buckets;
+    private final RemoteObjects objects;
+    private final MoveOut moves;
+    private final BackupMaker backups;
+    private final TargetCircuitBreaker breaker;
+    private final InstantSource clock;
+    /** The id of the last pack that is done with, for each protected bucket. */
+    private final Map<ContainerRef, Long> passed = new HashMap<>();
+
+    public PackMerges(ProtectedBuckets buckets, RemoteObjects objects, MoveOut moves, BackupMaker backups,
+            TargetCircuitBreaker breaker, InstantSource clock) {
+        this.buckets = buckets;
+        this.objects = objects;
+        this.moves = moves;
+        this.backups = backups;
+        this.breaker = breaker;
+        this.clock = clock;
+    }
+
+    public synchronized void look() throws ObjectStoreException {
+        List<ProtectedBuckets.Bucket> all = buckets.led(_ -> true);
+        passed.keySet().retainAll(all.stream().map(bucket -> bucket.entry().ref()).collect(Collectors.toSet()));
+        for (ProtectedBuckets.Bucket bucket : all) {
+            Target target = bucket.target();
+            try {
+                if (moves.packs(target.name()) && buckets.targets().evacuation(target.name()).isEmpty()
+                        && !ObjectStat.isArchive(target.storageClass()) && breaker.admits(target)) {
+                    look(bucket);
+                }
+            } catch (CloudException e) {
+                breaker.failed(target, e);
+            } catch (ObjectStoreException | IOException e) {
+                LOG.warn("Small packs of bucket {} are not merged now; retrying: {}", bucket.entry().name(),
+                        e.getMessage());
+            }
+        }
+    }
+
+    private void look(ProtectedBuckets.Bucket bucket) throws ObjectStoreException, CloudException, IOException {
+        ContainerRef container = bucket.entry().ref();
+        Target target = bucket.target();
+        List<Held> page = objects.page(container, passed.getOrDefault(container, 0L), RemoteObjects.PAGE);
+        List<Held> small = page.stream().filter(pack -> isSmall(target, pack)).toList();
+        List<Held> group = group(target, small);
+        if (group.size() >= FEWEST || (group.size() > 1 && group.size() < small.size())) {
+            // Until then the class bills the old packs anyway, and the new one would come on top.
+            Duration minimum = Duration.ofDays(buckets.policies().price(target.name())
+                    .map(price -> price.there().least().days()).orElse(0));
+            if (group.getLast().first().at().plus(minimum).isAfter(clock.instant())) {
+                return;
+            }
+            target.ownership().prove();
+            moves.merge(target, bucket.entry(), contents(container, group),
+                    target.store().identity().isFolder() ? Long.MAX_VALUE : DOWNLOAD);
+            passed.put(container, group.getLast().id());
+            if (bucket.protection().lock()) {
+                // The locks of the old packs run out, so the newest backup must not need them.
+                Instant _ = backups.renew(container, target);
+            }
+        } else if (group.size() < small.size()) {
+            passed.put(container, group.getLast().id());
+        } else if (!page.isEmpty()) {
+            // A few small packs among a page of large ones cost too little to wait for more.
+            boolean waits = !small.isEmpty()
+                    && (page.size() < RemoteObjects.PAGE || !small.getFirst().equals(page.getFirst()));
+            passed.put(container, waits ? small.getFirst().id() - 1 : page.getLast().id());
+        }
+    }
+
+    /** Leaves out a pack that has gained or lost a version meanwhile. */
+    private Map<RemoteObject, List<Candidate>> contents(ContainerRef container, List<Held> packs)
+            throws ObjectStoreException {
+        Map<Long, List<Candidate>> versions = objects.versionsIn(container, packs).stream().collect(Collectors
+                .groupingBy(RemoteObjects.Packed::object,
+                        Collectors.mapping(RemoteObjects.Packed::version, Collectors.toList())));
+        Map<RemoteObject, List<Candidate>> contents = new LinkedHashMap<>();
+        for (Held pack : packs) {
+            List<Candidate> found = versions.getOrDefault(pack.id(), List.of());
+            if (found.size() == pack.versions()) {
+                contents.put(pack.object(), found.reversed());
+            }
+        }
+        return contents;
+    }
+
+    private boolean isSmall(Target target, Held pack) {
+        PackLimits limits = moves.limits(target.name());
+        return pack.versions() > 0 && pack.versions() <= limits.objects() / FRACTION
+                && pack.object().length() <= limits.bytes() / FRACTION && pack.proof().doubt().isEmpty()
+                && target.own(pack.object()).equals(Optional.of(pack.object())) && name(target, pack).isPresent()
+                && target.canRead(pack.object());
+    }
+
+    /** The first packs that fit one together, and have the same encryption key. */
+    private List<Held> group(Target target, List<Held> small) {
+        PackLimits limits = moves.limits(target.name());
+        long bytes = 0;
+        long versions = 0;
+        int count = 0;
+        for (Held pack : small) {
+            bytes += pack.object().length();
+            versions += pack.versions();
+            if (count == MOST || bytes > limits.bytes() || versions > limits.objects() || !name(target, pack)
+                    .flatMap(PackName::keyId).equals(name(target, small.getFirst()).flatMap(PackName::keyId))) {
+                break;
+            }
+            count++;
+        }
+        return small.subList(0, count);
+    }
+
+    private static Optional<PackName> name(Target target, Held pack) {
+        return PackName.of(target.cloudKey(pack.object().key()));
+    }
+}

@@ -1,0 +1,227 @@
+package io.spillway.tier.retention;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
+import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.policy.Protection;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.run.ProtectedBuckets;
+import io.spillway.tier.run.ProtectedBuckets.Bucket;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.TargetCircuitBreaker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out {@code protect: { lock: true }}: a bucket's packs, and what a restore needs, are always locked for the policy's history.
+ * All locks of a bucket end at one date, which moves on in steps; at each step, those of live packs are extended. A locked backup cannot
+ * be pruned, so only one in a while is locked.
+ */
+public final class HistoryLocks {
+    /** About so many locked backups of a bucket stand in the target, and each round lists them. */
+    private static final int BACKUPS_PER_HISTORY = 168;
+    /** Lets the extension after a step end before any lock is shorter than the history. */
+    private static final Duration LEEWAY = Duration.ofHours(6);
+    /** Older packs are left to the background, so that the first round after a start need not ask for every pack. */
+    private static final Duration RECENT = Duration.ofHours(1);
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryLocks.class);
+
+    private final ProtectedBuckets buckets;
+    private final RemoteObjects objects;
+    private final ContainerBackups recorded;
+    private final BackupMaker backups;
+    private final TargetCircuitBreaker breaker;
+    private final AlarmBook alarms;
+    private final InstantSource clock;
+    private final TargetLocks locks;
+    /** One for each bucket that locks. */
+    private final Map<Key, Progress> progress = new ConcurrentHashMap<>();
+
+    private record Key(ContainerRef container, String fingerprint, String subject) {
+        Key(Bucket bucket) {
+            this(bucket.entry().ref(), bucket.target().fingerprint(),
+                    "locks of protected bucket " + bucket.entry().name() + " in target " + bucket.target().name());
+        }
+    }
+
+    private record LockedBackup(RemoteObject object, Instant at, Instant until) {}
+
+    private final class Progress {
+        private final RestoreSet set = new RestoreSet(locks, backups, clock);
+        private final Instant recent = clock.instant().minus(RECENT);
+        private Optional<Held> lastPack = Optional.empty();
+        private Optional<LockedBackup> backup = Optional.empty();
+        /** Until when all live packs are locked. */
+        private volatile Instant extended = Instant.MIN;
+    }
+
+    public HistoryLocks(ProtectedBuckets buckets, RemoteObjects objects, ContainerBackups recorded, BackupMaker backups,
+            TargetCircuitBreaker breaker, AlarmBook alarms, InstantSource clock) {
+        this.buckets = buckets;
+        this.objects = objects;
+        this.recorded = recorded;
+        this.backups = backups;
+        this.breaker = breaker;
+        this.alarms = alarms;
+        this.clock = clock;
+        this.locks = new TargetLocks(clock);
+    }
+
+    /**
+     * Locks the packs that are new since the last call, and the newest backup if one is due. Call it after a round's backup. It does
+     * nothing unless the bucket's policy locks.
+     *
+     * @throws CloudException if the target does not answer, or refuses a lock; a refusal also raises an alarm
+     */
+    public void lockRound(ContainerRef container) throws ObjectStoreException, CloudException, IOException {
+        Optional<Bucket> bucket = buckets.find(container).filter(found -> found.protection().lock());
+        if (bucket.isPresent()) {
+            try {
+                lockNew(bucket.get());
+            } catch (CloudException.AccessDenied | CloudException.Refused e) {
+                refused(bucket.get(), e);
+                throw e;
+            }
+        }
+    }
+
+    /** Extends the locks that are due, and locks what no round has: merged packs, and an idle bucket's last backup. For one thread. */
+    public synchronized void look() throws ObjectStoreException {
+        List<Bucket> locking = buckets.led(Protection::lock);
+        Set<Key> keys = locking.stream().map(Key::new).collect(Collectors.toSet());
+        progress.keySet().stream().filter(key -> !keys.contains(key)).forEach(key -> alarms.clear(key.subject()));
+        progress.keySet().retainAll(keys);
+        locks.forgetEnded();
+        for (Bucket bucket : locking) {
+            try {
+                if (breaker.admits(bucket.target())) {
+                    extend(bucket);
+                    lockNew(bucket);
+                    alarms.clear(new Key(bucket).subject());
+                }
+            } catch (CloudException.AccessDenied | CloudException.Refused e) {
+                refused(bucket, e);
+            } catch (CloudException e) {
+                breaker.failed(bucket.target(), e);
+            } catch (ObjectStoreException | IOException e) {
+                LOG.warn("Bucket {} is not locked in its target yet; retrying: {}", bucket.entry().name(),
+                        e.getMessage());
+            }
+        }
+    }
+
+    /** When the lock on a pack of a locking bucket ends. Empty if it has ended, or the target does not tell. */
+    public Optional<Instant> lockedUntil(ContainerRef container, RemoteObject pack) throws ObjectStoreException {
+        Optional<Target> target = buckets.find(container).filter(bucket -> bucket.protection().lock())
+                .map(Bucket::target).filter(found -> found.own(pack).equals(Optional.of(pack)));
+        try {
+            return target.isEmpty()
+                    ? Optional.empty()
+                    : target.get().store().recorded(target.get().exact(pack).ref()).lockedUntil()
+                            .filter(end -> end.isAfter(clock.instant()) && !end.equals(Instant.MAX));
+        } catch (CloudException _) {
+            // The removal meets the same fault, and reports it.
+            return Optional.empty();
+        }
+    }
+
+    private void refused(Bucket bucket, CloudException reason) {
+        alarms.raise(new Key(bucket).subject(), "cannot be set, so the target's credentials can destroy its copy."
+                + " docs/targets.md lists the permissions that it needs: " + reason.getMessage());
+    }
+
+    private Instant until(Protection protection) {
+        long step = protection.lockExtension().toSeconds();
+        return Instant.ofEpochSecond((clock.instant().getEpochSecond() / step + 1) * step).plus(protection.history())
+                .plus(LEEWAY);
+    }
+
+    private Progress progress(Bucket bucket) {
+        return progress.computeIfAbsent(new Key(bucket), _ -> new Progress());
+    }
+
+    private void extend(Bucket bucket) throws ObjectStoreException, CloudException {
+        Progress known = progress(bucket);
+        Instant until = until(bucket.protection());
+        if (until.isAfter(known.extended)) {
+            Optional<Held> _ = lockPacks(bucket, 0, pack -> pack.versions() > 0, until);
+            known.extended = until;
+        }
+    }
+
+    private void lockNew(Bucket bucket) throws ObjectStoreException, CloudException, IOException {
+        ContainerRef container = bucket.entry().ref();
+        Target target = bucket.target();
+        Progress known = progress(bucket);
+        synchronized (known) {
+            Instant until = until(bucket.protection());
+            // Before the packs are read, so that the backup needs none that is not locked.
+            Optional<Recorded> newest = recorded.recorded(container).stream()
+                    .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();
+            // The id of the last pack is used again once that pack is gone.
+            if (known.lastPack.isPresent() && !objects.find(container, known.lastPack.get().id()).map(Held::object)
+                    .equals(known.lastPack.map(Held::object))) {
+                known.lastPack = Optional.empty();
+            }
+            Optional<Held> last = known.lastPack;
+            known.lastPack = lockPacks(bucket, last.map(Held::id).orElse(0L),
+                    pack -> last.isPresent() || (pack.versions() > 0 && pack.first().at().isAfter(known.recent)), until)
+                    .or(() -> last);
+            if (newest.isPresent() && isDue(known.backup, newest.get().object(), bucket.protection(), until)) {
+                target.ownership().prove();
+                known.set.cover(until);
+                known.set.require(0);
+                if (!known.set.lock(target, bucket.entry().account(), newest)) {
+                    throw new IOException("a backup was replaced before it could be locked");
+                }
+                known.backup = Optional.of(new LockedBackup(newest.get().object(), clock.instant(), until));
+            }
+        }
+    }
+
+    private boolean isDue(Optional<LockedBackup> last, RemoteObject newest, Protection protection, Instant until) {
+        Duration interval = Duration.ofHours(Math.clamp(protection.history().toHours() / BACKUPS_PER_HISTORY, 1, 24));
+        return last.isEmpty() || until.isAfter(last.get().until())
+                || (!last.get().object().equals(newest) && !last.get().at().plus(interval).isAfter(clock.instant()));
+    }
+
+    /** Locks the wanted packs behind an id, and returns the last pack that it has seen. */
+    private Optional<Held> lockPacks(Bucket bucket, long after, Predicate<Held> wanted, Instant until)
+            throws ObjectStoreException, CloudException {
+        Target target = bucket.target();
+        Optional<Held> last = Optional.empty();
+        List<Held> page = objects.page(bucket.entry().ref(), after, RemoteObjects.PAGE);
+        while (!page.isEmpty()) {
+            List<RemoteObject> packs = page.stream().filter(wanted).flatMap(pack -> target.own(pack.object()).stream())
+                    .toList();
+            if (!packs.isEmpty()) {
+                // A lock cannot be taken back, so none is set in a target that was taken over.
+                target.ownership().prove();
+            }
+            for (RemoteObject pack : packs) {
+                TargetLocks.Outcome _ = locks.lock(target, target.exact(pack), until);
+            }
+            last = Optional.of(page.getLast());
+            page = objects.page(bucket.entry().ref(), page.getLast().id(), RemoteObjects.PAGE);
+        }
+        return last;
+    }
+}
