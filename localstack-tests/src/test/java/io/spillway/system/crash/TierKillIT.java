@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -34,7 +32,7 @@ class TierKillIT {
 
     @TempDir
     Path folder;
-    private final LocalDate firstDay = LocalDate.now(ZoneOffset.UTC);
+    private final long firstPeriod = period();
     private ApplianceProcess.Launch launch;
     private FolderTarget target;
     private PolicyRuns policy;
@@ -96,9 +94,13 @@ class TierKillIT {
                 : Optional.empty(), () -> true);
         assertThat(target.packs()).as("packs in the target").hasSizeLessThanOrEqualTo((int) objects);
         assertThat(target.uploads()).as("uploads in the target").isEmpty();
-        // With increments, the previous chain stays too. So does the last backup of yesterday.
+        // With increments, the previous chain stays too. So does the last backup of each ten minutes that have ended.
         int chains = target.incrementalBackups().isEmpty() ? 1 : 2;
-        int yesterday = LocalDate.now(ZoneOffset.UTC).equals(firstDay) ? 0 : 1;
-        assertThat(target.backups()).as("full backups of the one bucket").hasSizeLessThanOrEqualTo(chains + yesterday);
+        int ended = (int) (period() - firstPeriod);
+        assertThat(target.backups()).as("full backups of the one bucket").hasSizeLessThanOrEqualTo(chains + ended);
+    }
+
+    private static long period() {
+        return System.currentTimeMillis() / Duration.ofMinutes(10).toMillis();
     }
 }

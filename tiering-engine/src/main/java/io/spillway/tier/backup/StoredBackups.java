@@ -4,9 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,11 +31,28 @@ public record StoredBackups(List<Entry> all) {
     static final int LONGEST_CHAIN = 16;
     /** As long as objects in a target outlive their last reference, unless that is configured. */
     private static final int DAYS = 7;
+    /** With the days, they keep at most 40 chains, so that a file's backups fit one page of a listing. */
+    private static final List<Thinning> THINNING = List.of(new Thinning(Duration.ofMinutes(10), 6),
+            new Thinning(Duration.ofHours(1), 24));
     /** Damage to a full backup spoils its whole chain, so no chain is continued for longer. */
     private static final Duration OLDEST_BASE = Duration.ofDays(30);
 
     public StoredBackups {
         all = all.stream().sorted(Comparator.comparing(Entry::name).reversed()).toList();
+    }
+
+    /** Keeps the last backup of each of the {@code periods} before that of the newest backup. */
+    private record Thinning(Duration period, int periods) {
+        Collection<BackupName> kept(List<BackupName> newestFirst, BackupName newest) {
+            Map<Long, BackupName> last = new HashMap<>();
+            for (BackupName name : newestFirst) {
+                long age = newest.millis() / period.toMillis() - name.millis() / period.toMillis();
+                if (age > 0 && age <= periods) {
+                    last.putIfAbsent(age, name);
+                }
+            }
+            return last.values();
+        }
     }
 
     public record Entry(BackupName name, ExactRef ref, long length) {
@@ -106,8 +126,9 @@ public record StoredBackups(List<Entry> all) {
     }
 
     /**
-     * The older backups, except the newest of each of the last {@value #DAYS} days with one, the end of the previous chain, and what
-     * any that stays builds on.
+     * The older backups, except the last of each ten minutes for an hour, of each hour for a day, and of each of the last
+     * {@value #DAYS} days with one. The end of the previous chain stays too, and what any that stays builds on. Ages count from the
+     * newest backup, so a quiet bucket needs no requests.
      *
      * @param horizon a backup that was replaced before this goes even in a quiet bucket: it has the bytes of deleted inline objects
      */
@@ -122,6 +143,9 @@ public record StoredBackups(List<Entry> all) {
         all.stream().map(Entry::name).filter(name -> name.compareTo(base) < 0 && !chain(name).isEmpty()).findFirst()
                 .filter(previous -> newest.parent().isPresent() || previous.parent().isPresent())
                 .filter(recent).ifPresent(needed::add);
+        List<BackupName> older = all.stream().map(Entry::name).filter(name -> name.compareTo(newest) < 0).filter(recent)
+                .toList();
+        THINNING.forEach(thinning -> needed.addAll(thinning.kept(older, newest)));
         List<ExactRef> replaced = new ArrayList<>();
         for (Entry entry : all) {
             if (entry.name.compareTo(newest) >= 0

@@ -55,6 +55,7 @@ import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestClock;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -71,6 +72,14 @@ abstract class RestoreScenario {
     Path folder;
 
     final TestClock clock = new TestClock();
+
+    /** The last backup of each ten minutes stays, so a test that counts backups must not begin just before their end. */
+    @BeforeEach
+    void leaveTheEndOfThePeriod() {
+        if (clock.millis() / Duration.ofMinutes(1).toMillis() % 10 == 9) {
+            clock.advance(Duration.ofMinutes(1));
+        }
+    }
 
     TestNode open() throws Exception {
         return open(Failpoints.NONE);
