@@ -5,6 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 import io.spillway.cluster.api.account.Usage;
@@ -58,8 +62,7 @@ public final class ContainerRefit {
     public static Facts check(Path copy, ContainerRef expected) throws UnusableCopyException {
         try (Database file = Database.open(copy, ContainerSchema.FORMAT)) {
             file.requireIntegrity();
-            // These check their own rows.
-            file.requireRows(Set.of("container", "stream"));
+            requireRows(file, copy);
             Header header = Header.load(file);
             if (!header.ref.equals(expected)) {
                 throw new UnusableCopyException("it is the file of container " + header.ref);
@@ -76,6 +79,22 @@ public final class ContainerRefit {
                     LifecycleTable.isSet(file));
         } catch (DamagedFileException e) {
             throw new UnusableCopyException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Checksums take most of a large restore, and about half of the rows are metachunks, which a second thread reads. */
+    private static void requireRows(Database file, Path copy) {
+        try (ExecutorService second = Executors.newSingleThreadExecutor()) {
+            CompletableFuture<Void> metachunks = CompletableFuture.runAsync(() -> {
+                try (Database reader = Database.openToRead(copy, ContainerSchema.FORMAT)) {
+                    reader.requireRowsOf("metachunk");
+                }
+            }, second);
+            // The first two check their own rows.
+            file.requireRows(Set.of("container", "stream", "metachunk"));
+            metachunks.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 

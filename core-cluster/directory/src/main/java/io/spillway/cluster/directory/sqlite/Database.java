@@ -282,27 +282,31 @@ public final class Database implements AutoCloseable {
                 SELECT t.name FROM sqlite_schema t WHERE t.type='table'
                 AND (SELECT c.name FROM pragma_table_info(t.name) c ORDER BY c.cid DESC LIMIT 1)='crc'""",
                 row -> row.text(1))) {
-            if (others.contains(table)) {
-                continue;
+            if (!others.contains(table)) {
+                requireRowsOf(table);
             }
-            List<String> types = all("SELECT type FROM pragma_table_info(?) ORDER BY cid", row -> row.text(1), table);
-            String sql = "SELECT * FROM " + table;
-            try {
-                query((CoreStatement) prepared(sql), row -> {
-                    row.begin();
-                    for (int column = 1; column < types.size(); column++) {
-                        Object _ = switch (types.get(column - 1)) {
-                            case "INTEGER" -> row.numberOrNull(column);
-                            case "TEXT" -> row.textOrNull(column);
-                            default -> row.bytesOrNull(column);
-                        };
-                    }
-                    row.require(table, types.size());
-                    return true;
-                });
-            } catch (SQLException e) {
-                throw failed(sql, e);
-            }
+        }
+    }
+
+    /** Compares the checksum of every row of one table. */
+    public void requireRowsOf(String table) {
+        List<String> types = all("SELECT type FROM pragma_table_info(?) ORDER BY cid", row -> row.text(1), table);
+        String sql = "SELECT * FROM " + table;
+        try {
+            query((CoreStatement) prepared(sql), row -> {
+                row.begin();
+                for (int column = 1; column < types.size(); column++) {
+                    Object _ = switch (types.get(column - 1)) {
+                        case "INTEGER" -> row.numberOrNull(column);
+                        case "TEXT" -> row.textOrNull(column);
+                        default -> row.bytesOrNull(column);
+                    };
+                }
+                row.require(table, types.size());
+                return true;
+            });
+        } catch (SQLException e) {
+            throw failed(sql, e);
         }
     }
 
