@@ -95,6 +95,7 @@ final class CommandTree {
                     new Branch("target", TargetCommand::new,
                             new Branch("audit", TargetAuditCommand::new),
                             new Branch("probe", TargetProbeCommand::new),
+                            new Branch("extract", PackExtractCommand::new),
                             new Branch("prices", PricesCommand::new),
                             new Branch("cache", CacheCommand::new)),
                     new Branch("policy", PolicyCommand::new,
@@ -109,6 +110,7 @@ final class CommandTree {
                     new Branch("backup", BackupNoun::new,
                             new Branch("create", BackupCommand::new),
                             new Branch("restore", RestoreCommand::new)),
+
                     new Branch("site", SiteCommand::new,
                             new Branch("left-behind", LeftBehindCommand::new),
                             new Branch("settings", SiteSettingsCommand::new),

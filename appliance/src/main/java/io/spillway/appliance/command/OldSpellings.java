@@ -35,6 +35,7 @@ final class OldSpellings {
             mount = bucket mount
             namespace remove = namespace delete
             outlook = policy outlook
+            pack extract = target extract
             policy remove = policy delete
             prices = target prices
             recall = object recall

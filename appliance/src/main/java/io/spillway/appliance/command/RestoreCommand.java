@@ -1,5 +1,6 @@
 package io.spillway.appliance.command;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -16,30 +17,38 @@ import java.util.concurrent.Callable;
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
 import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.appliance.node.NodeRestore;
+import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.VaultConnection;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
+import io.spillway.cli.common.InstantConverter;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.restore.Restore.PlainBackups;
+import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.RecoveredKeys.Missing;
 import io.spillway.tiering.target.RestoreSource;
 import io.spillway.tiering.target.TargetProviders;
 import io.spillway.tiering.target.TargetRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 @Command(name = "restore", description = {
         "Rebuilds a lost appliance from the backups in its targets, and reports what could not be restored.",
@@ -49,13 +58,17 @@ import picocli.CommandLine.Option;
         "The data directory must be empty. After confirmation, the restore takes over all targets, so that"
                 + " the old appliance can no longer change them.",
         "--rehearse only reads the targets, and is safe while the appliance runs. It reports what a restore"
-                + " would recover and how long it would take."}, footer = {"%nExamples:",
-                        "  spillway backup restore --rehearse --from archive --type directory --path /mnt/archive \\",
-                        "      --data /tmp/rehearsal",
-                        "  spillway backup restore --from archive --type directory --path /mnt/archive --data /srv/spillway",
-                        "  spillway backup restore --from cold --type s3 --bucket my-archive \\",
-                        "      --credentials ~/.aws/archive-credentials --data /srv/spillway \\",
-                        "      --recovery-key /mnt/keys/recovery --master-key /mnt/keys/master.key"})
+                + " would recover and how long it would take.",
+        "--read-only opens the backups beside the running appliance, for S3 reads and exports, and changes nothing there."}, footer = {
+                "%nExamples:",
+                "  spillway backup restore --rehearse --from archive --type directory --path /mnt/archive \\",
+                "      --data /tmp/rehearsal",
+                "  spillway backup restore --read-only --as-of 2027-01-05T09:00:00Z --from archive \\",
+                "      --type directory --path /mnt/archive --data /srv/view",
+                "  spillway backup restore --from archive --type directory --path /mnt/archive --data /srv/spillway",
+                "  spillway backup restore --from cold --type s3 --bucket my-archive \\",
+                "      --credentials ~/.aws/archive-credentials --data /srv/spillway \\",
+                "      --recovery-key /mnt/keys/recovery --master-key /mnt/keys/master.key"})
 final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(names = "--from", required = true, paramLabel = "NAME", description = "The target's name in the lost appliance.")
     private String name = "";
@@ -87,6 +100,15 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(names = "--rehearse", description = "Dry run: change nothing outside the data directory, and leave in it only the list of objects that would be lost.")
     private boolean rehearse;
 
+    @Option(names = "--read-only", description = "Make an appliance that only reads: it takes nothing over, refuses writes, runs no policies or jobs, and has only a new root key.")
+    private boolean readOnly;
+
+    @Option(names = "--as-of", paramLabel = "TIME", converter = InstantConverter.class, description = "With --read-only: take each bucket's last backup up to this time, such as 2027-01-05T09:00:00Z (default: the newest).")
+    private Optional<Instant> asOf = Optional.empty();
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
@@ -95,6 +117,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        NodeRestore.Purpose purpose = purpose();
         Optional<RecoveryKey> recovery = recoveryKey.isPresent()
                 ? Optional.of(RecoveryCommand.read(recoveryKey.get()))
                 : Optional.empty();
@@ -104,11 +127,11 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         }
         var configuration = options.builder().build();
         NodeConfiguration node = configuration.node();
-        try (RestoreSource from = RestoreSource.open(describeTarget(),
+        try (RestoreSource from = RestoreSource.open(describe(name, target),
                 new TargetProviders(node.data(), node.volumes()))) {
             if (formerOwner.isPresent()) {
                 from.selectFormerOwner(formerOwner.get());
-            } else if (!rehearse) {
+            } else if (!rehearse && !readOnly) {
                 confirmation.require("target %s belongs to cluster %s. ".formatted(name, from.cluster())
                         + "A restore takes it over, with the cluster's other targets: if a node of that cluster is still running, it can no longer move"
                         + " objects there or make backups. To look first, add --rehearse.");
@@ -122,13 +145,43 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         new NodeRestore.KeptKeys(masterKey, recovery, formerKeys,
                                 withoutRecoveryKey ? Missing.ACCEPTED : Missing.REFUSED,
                                 trustPlainBackups ? PlainBackups.TRUSTED : PlainBackups.REFUSED),
-                        rehearse ? NodeRestore.Purpose.REHEARSAL : NodeRestore.Purpose.NODE);
+                        purpose);
                 moved = watch.summary();
             }
             RestoreAnswer result = answer(restored, Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1);
             answer.print(AdminClient.write(result), () -> text(result, node.data(), moved));
             return result.complete() ? ExitCode.DONE : ExitCode.PARTLY;
         }
+    }
+
+    /** Reads the target, tries the recovery key, and returns the cluster that would be restored. Changes nothing. */
+    ClusterId check() throws RefusedException, CredentialsException, TierException, IOException {
+        var _ = purpose();
+        try (RestoreSource from = RestoreSource.open(describe(name, target),
+                new TargetProviders(Path.of("").toAbsolutePath(), List.of()))) {
+            if (recoveryKey.isPresent() || masterKey.isEmpty()) {
+                var _ = from.unlock(
+                        recoveryKey.isPresent()
+                                ? Optional.of(RecoveryCommand.read(recoveryKey.get()))
+                                : Optional.empty(),
+                        withoutRecoveryKey ? Missing.ACCEPTED : Missing.REFUSED);
+            }
+            return from.cluster();
+        }
+    }
+
+    private NodeRestore.Purpose purpose() {
+        if (asOf.isPresent() && !readOnly) {
+            throw new ParameterException(command.commandLine(), "--as-of needs --read-only");
+        }
+        if (readOnly && (rehearse || formerOwner.isPresent())) {
+            throw new ParameterException(command.commandLine(),
+                    "--read-only excludes --rehearse and --former-owner, which only read the targets too");
+        }
+        if (readOnly) {
+            return new NodeRestore.Purpose.View(asOf.orElse(Instant.MAX));
+        }
+        return rehearse ? NodeRestore.Purpose.REHEARSAL : NodeRestore.Purpose.NODE;
     }
 
     private RestoreAnswer answer(NodeRestore.Restored restored, long seconds) {
@@ -145,7 +198,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,
                 problems.isEmpty(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
                 List.copyOf(restored.report().reach().fenced().keySet()),
-                RestoreProblems.notes(restored));
+                RestoreProblems.notes(restored), restored.view().map(ReadOnlyView::safeUntil).orElse(null));
     }
 
     private String text(RestoreAnswer restored, Path data, String moved) {
@@ -158,7 +211,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 : "restored from target %s into %s%n%n".formatted(restored.target(),
                         data)));
         text.append(buckets).append(moved);
-        if (restored.settingsAsOf() != null) {
+        if (readOnly) {
+            text.append("only the new root key in %s works%n".formatted(data.resolve("credentials")));
+        } else if (restored.settingsAsOf() != null) {
             text.append("settings as of %s; access keys and admin keys that were deleted since work again%n"
                     .formatted(restored.settingsAsOf().truncatedTo(ChronoUnit.SECONDS)));
         }
@@ -181,21 +236,21 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
      * What a restore has brought, and under {@code problems}, a sentence each, what it could not bring. {@code newestCopy} is
      * when the newest of the copies was made: what came later is not known. {@code lostObjects} are listed as before and
      * cannot be read; {@code lostList} is the file that names them. After a {@code rehearsal} nothing of it is there, and
-     * {@code seconds} are what a restore would take.
+     * {@code seconds} are what a restore would take. Only a read-only view has {@code safeUntil}.
      */
     @Serdeable
     record RestoreAnswer(String cluster, String node, String target, long ownerEpoch, Instant newestCopy,
             List<Bucket> buckets, long objects, long bytes, long lostObjects, long lostBytes, @Nullable String lostList,
             List<String> problems, boolean complete, boolean rehearsal, long seconds, @Nullable Instant settingsAsOf,
             List<String> fencedTargets,
-            List<String> notes) {
+            List<String> notes, @Nullable Instant safeUntil) {
 
         /** A bucket that is there again, as of its backup in {@code target}. */
         @Serdeable
         record Bucket(String name, String account, long objects, long bytes, String target, Instant asOf) {}
     }
 
-    private TargetRequest describeTarget() throws CredentialsException {
+    static TargetRequest describe(String name, TargetOptions target) throws CredentialsException {
         Map<String, Secret> secrets = new HashMap<>();
         target.credentials().forEach((key, value) -> secrets.put(key, new Secret(value)));
         return new TargetRequest(name, target.type(), target.settings(), secrets);

@@ -120,6 +120,7 @@ final class RestoreProblems {
         report.reach().plainSettings()
                 .ifPresent(target -> notes.add("the newest settings come from the unencrypted target " + target
                         + " and are not authenticated; if others can write there, review accounts, targets and policies"));
+        restored.view().ifPresent(view -> notes.add(view.notice()));
         if (restored.paired()) {
             notes.add("the other site may be newer, so this one refuses writes until: spillway site remove");
         }

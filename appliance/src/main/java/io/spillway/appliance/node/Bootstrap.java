@@ -46,6 +46,9 @@ public final class Bootstrap {
      */
     public static Bootstrap prepare(Configuration configuration, Optional<String> given, Clock clock)
             throws StartException, DataDirectoryException {
+        if (ReadOnlyView.isAt(configuration.node().data())) {
+            ReadOnlyView.requireAlone(configuration);
+        }
         Optional<Path> secretFile = configuration.bootstrap().secretFile();
         if (secretFile.isEmpty()) {
             return new Bootstrap(configuration, clock, Optional.empty(), given);

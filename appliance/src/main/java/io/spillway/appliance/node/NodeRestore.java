@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -95,18 +96,26 @@ public final class NodeRestore {
     */
     public record Restored(NodeIdentity identity, String from, RestoreReport report,
             List<Rebuilt.Target> missingTargets,
-            Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful, boolean paired) {
+            Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful, boolean paired,
+            Optional<ReadOnlyView> view) {
         public Restored {
             missingTargets = List.copyOf(missingTargets);
         }
     }
 
     /** What a restore is for. */
-    public enum Purpose {
+    public sealed interface Purpose {
         /** The node that is made takes the target over. */
-        NODE,
+        Purpose NODE = new Node();
         /** Only the target is read, and of the node that is made nothing stays but the list of lost objects. */
-        REHEARSAL
+        Purpose REHEARSAL = new Rehearsal();
+
+        record Node() implements Purpose {}
+
+        record Rehearsal() implements Purpose {}
+
+        /** The node that is made is a {@link ReadOnlyView} of the last backups up to this time. */
+        record View(Instant asOf) implements Purpose {}
     }
 
     /**
@@ -124,6 +133,9 @@ public final class NodeRestore {
     /** Restores from a target. */
     public Restored run(RestoreSource from, KeptKeys kept, Purpose purpose)
             throws DataDirectoryException, StartException, TierException, CredentialsException {
+        if (purpose instanceof Purpose.View) {
+            ReadOnlyView.requireAlone(configuration);
+        }
         ClusterId cluster = from.cluster();
         RecoveredKeys keys = unlock(from, kept);
         Optional<Path> masterKey = kept.masterKey();
@@ -151,13 +163,13 @@ public final class NodeRestore {
                 restored = restore(data, identity, from, targets, chunks, secrets, purpose);
             }
             switch (purpose) {
-                case NODE -> {
+                case Purpose.Node _,Purpose.View _ -> {
                     // Last, since what is written on disks elsewhere outlives a restore that is refused.
                     NodeFolders.makeVolumes(identity, node.volumes());
                     AdoptedVolumes.add(data, identity.node(), volumes);
                     directory.complete();
                 }
-                case REHEARSAL -> directory.leaveOnly(LostObjectList.NAME);
+                case Purpose.Rehearsal _ -> directory.leaveOnly(LostObjectList.NAME);
             }
             return restored;
         } catch (CloudException | RestoreException e) {
@@ -213,6 +225,9 @@ public final class NodeRestore {
         var graces = new Graces(configuration.tier().garbageGrace());
         var settings = new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), atHand, graces, secrets);
         DirectoryRebuilder files = DirectoryRebuilder.begin(settings, clock);
+        if (purpose instanceof Purpose.View) {
+            files.dropAccessAndWork();
+        }
         var rebuilder = new MigratingRebuild(files, identity.cluster(), clock);
         var restore = new Restore(targets.named(), () -> targets.openers(files.targets()), data.resolve(SCRATCH),
                 progress);
@@ -222,13 +237,19 @@ public final class NodeRestore {
             RestoreReport report = from.formerOwner().isPresent()
                     ? restore.ofFormerOwner(identity.cluster(), rebuilder, lost)
                     : switch (purpose) {
-                        case NODE -> restore.run(rebuilder, lost);
-                        case REHEARSAL -> restore.rehearse(rebuilder, lost);
+                        case Purpose.Node _ -> restore.run(rebuilder, lost);
+                        case Purpose.Rehearsal _ -> restore.rehearse(rebuilder, lost);
+                        case Purpose.View(Instant asOf) -> restore.readOnly(asOf, rebuilder, lost);
                     };
             lost.flush();
-            Registered known = register(data, report, from, targets);
+            Registered known = register(data, report, from, targets, purpose);
+            Optional<ReadOnlyView> view = Optional.empty();
+            if (purpose instanceof Purpose.View) {
+                view = Optional.of(ReadOnlyView.of(report, configuration.tier().garbageGrace()));
+                view.get().write(data);
+            }
             return new Restored(identity, from.target().name(), report, known.missing(), lost.file(),
-                    from.hasNewEndpoint(), known.doubtful(), known.paired());
+                    from.hasNewEndpoint(), known.doubtful(), known.paired(), view);
         }
     }
 
@@ -255,7 +276,8 @@ public final class NodeRestore {
     private record Registered(List<Rebuilt.Target> missing, Map<String, List<String>> doubtful, boolean paired) {}
 
     /** Records the target with the epoch of its new claim, and returns what the restored node knows of its targets. */
-    private Registered register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets)
+    private Registered register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets,
+            Purpose purpose)
             throws IOException, StartException {
         try (DirectoryEngine engine = DirectoryEngine.open(DirectorySettings.in(data.resolve(NodeFolders.DIRECTORY)),
                 clock, random)) {
@@ -266,7 +288,11 @@ public final class NodeRestore {
             records.put(from.record(report.owner(), records.find(name).map(TargetRecord::settings)
                     .orElse(report.rebuilt().dropped().targets().getOrDefault(name, Map.of())),
                     engine.levels().current()));
-            targets.register(records, report.reach());
+            if (purpose instanceof Purpose.View) {
+                RestoreTargets.registerReadOnly(records);
+            } else {
+                targets.register(records, report.reach());
+            }
             targets.keys().keepIn(AccountKeys.open(data, master, random, clock));
             new RestoreLosses(engine.texts(), data.resolve(NodeFolders.DIRECTORY)).publish();
             Map<String, List<String>> doubtful = new TreeMap<>();

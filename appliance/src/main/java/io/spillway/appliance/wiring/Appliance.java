@@ -21,6 +21,7 @@ import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.Bootstrap;
+import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
@@ -41,6 +42,7 @@ import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.statistics.Statistics;
+import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tiering.activity.TransferActivity;
@@ -80,23 +82,30 @@ public final class Appliance implements AutoCloseable {
 
     private Appliance(ApplicationContext context) throws StartException {
         START_ORDER.forEach(context::getBean);
+        this.data = context.getBean(DataDirectory.class).path();
+        Optional<ReadOnlyView> view = ReadOnlyView.in(data);
         context.getBean(BackReferences.class).resolve();
         context.getBean(Metrics.class).observe(context.getBean(FunctionTriggers.class));
-        context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
+        if (view.isEmpty()) {
+            context.getBean(Bootstrap.class).createBuckets(context.getBean(ClusterNode.class));
+        }
         PORTS.forEach(context::getBean);
         this.router = context.getBean(Router.class);
         context.getBean(Bootstrap.class).finish(context.getBean(ClusterMembership.class));
         // Data moves only once nothing can fail the start.
-        context.getBean(TieringEngine.class).start();
-        context.getBean(PolicyScheduler.class).start();
-        context.getBean(BackupScheduler.class).start();
-        context.getBean(EvacuationJobs.class).start();
-        context.getBean(RollbackJobs.class).start();
-        context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
+        if (view.isPresent()) {
+            context.getBean(AlarmBook.class).raise("read-only view", view.get().notice());
+        } else {
+            context.getBean(TieringEngine.class).start();
+            context.getBean(PolicyScheduler.class).start();
+            context.getBean(BackupScheduler.class).start();
+            context.getBean(EvacuationJobs.class).start();
+            context.getBean(RollbackJobs.class).start();
+            context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
+            context.getBean(FunctionTriggers.class).start();
+        }
         context.getBean(TransferRequests.class).jobs().start();
-        context.getBean(FunctionTriggers.class).start();
         this.shutdown = context.getBean(ShutdownStack.class);
-        this.data = context.getBean(DataDirectory.class).path();
         this.login = Doctor.isRemote(context.getBean(AdminConfiguration.class).address())
                 ? Optional.empty()
                 : Optional.of(context.getBean(AdminServer.class)

@@ -16,6 +16,7 @@ import io.spillway.appliance.configuration.StoreConfiguration;
 import io.spillway.appliance.node.AdoptedVolumes;
 import io.spillway.appliance.node.Bootstrap;
 import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.node.VaultConnection;
 import io.spillway.cluster.ClusterConfiguration;
@@ -96,7 +97,8 @@ final class ClusterFactory {
     ClusterNode cluster(ClusterMembership membership, BackReferences above, VaultConnection vault)
             throws StartException, IOException {
 
-        Authoriser authoriser = new SiteAuthoriser(AUTHORISER,
+        Authoriser authoriser = new SiteAuthoriser(
+                ReadOnlyView.isAt(configuration.node().data()) ? ReadOnlyView.guard(AUTHORISER) : AUTHORISER,
                 namespace -> above.sitePairs().find(namespace).flatMap(SitePair::siteForWrite));
         try {
             membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));

@@ -106,10 +106,14 @@ abstract class DisasterScenario {
 
     /** Writes an object, and waits until it is in the target alone. */
     static void tier(TierOnDisk node, String bucket, String key, String target) throws Exception {
+        tier(node, bucket, key, content(key), target);
+    }
+
+    static void tier(TierOnDisk node, String bucket, String key, byte[] bytes, String target) throws Exception {
         if (node.engine().findContainer(new ContainerName(bucket)).isEmpty()) {
             node.createBucket(bucket);
         }
-        node.put(bucket, key, content(key));
+        node.put(bucket, key, bytes);
         ContainerRef ref = node.engine().findContainer(new ContainerName(bucket)).orElseThrow().ref();
         Candidates versions = node.engine().candidates();
         node.routes().engine().move(versions.container(ref).orElseThrow(), new ObjectKey(key),

@@ -2,7 +2,9 @@ package io.spillway.tier.restore;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,6 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.owner.Owner;
@@ -27,7 +31,11 @@ import io.spillway.tier.restore.RestoreReport.UnusableCopy;
 
 /** The backups in all targets that a restore can reach. A failure of the named target ends the restore; any other is left unread. */
 final class BackupSources {
+    /** The owner prunes once for each backup that it makes, and a download seldom takes that long again and again. */
+    private static final int LISTINGS = 5;
+
     private final String named;
+    private final Instant asOf;
     private final Path scratch;
     private final BackupDownloads downloads;
     private final BackupReader.Merger merger;
@@ -45,7 +53,9 @@ final class BackupSources {
         }
     }
 
-    BackupSources(String named, Path scratch, BackupDownloads downloads, BackupReader.Merger merger) {
+    /** @param asOf later backups of buckets are passed over */
+    BackupSources(String named, Instant asOf, Path scratch, BackupDownloads downloads, BackupReader.Merger merger) {
+        this.asOf = asOf;
         this.downloads = downloads;
         this.named = named;
         this.scratch = scratch;
@@ -120,7 +130,8 @@ final class BackupSources {
     }
 
     List<ContainerRef> containers(ClusterId cluster) {
-        return all().stream().flatMap(target -> target.of(cluster).containers().keySet().stream()).distinct().toList();
+        return all().stream().flatMap(target -> target.of(cluster).containers().keySet().stream()).distinct()
+                .filter(container -> !of(cluster, container).isEmpty()).toList();
     }
 
     /** One backup, and all of its file in the same target. */
@@ -139,15 +150,31 @@ final class BackupSources {
         }
     }
 
-    /** A target of another namespace than the named one has other rows. */
+    /**
+     * A target of another namespace than the named one has other rows. Backups that are too late come last, the earliest first:
+     * later settings are better than none.
+     */
     List<Found> ofNamespace(ClusterId cluster) {
-        return newestFirst(target -> NamespaceName.of(target.name()).equals(NamespaceName.of(named))
+        List<Found> found = newestFirst(target -> NamespaceName.of(target.name()).equals(NamespaceName.of(named))
                 ? target.of(cluster).namespace()
                 : List.of());
+        return Stream.concat(found.stream().filter(this::isInTime),
+                found.reversed().stream().filter(backup -> !isInTime(backup))).toList();
     }
 
     List<Found> of(ClusterId cluster, ContainerRef container) {
-        return newestFirst(target -> target.of(cluster).containers().getOrDefault(container, List.of()));
+        return newestFirst(target -> target.of(cluster).containers().getOrDefault(container, List.of())).stream()
+                .filter(this::isInTime).toList();
+    }
+
+    private boolean isInTime(Found backup) {
+        return !backup.copy().name().made().isAfter(asOf);
+    }
+
+    /** When the oldest backup of a bucket was made. */
+    Optional<Instant> earliest(ClusterId cluster) {
+        return all().stream().flatMap(target -> target.of(cluster).containers().values().stream())
+                .flatMap(List::stream).map(copy -> copy.name().made()).min(Comparator.naturalOrder());
     }
 
     /** Merges the targets' lists, and keeps the order within each. */
@@ -174,6 +201,40 @@ final class BackupSources {
         Work.expect(links.stream().mapToLong(link -> link.copy().length()).sum());
         links
                 .forEach(link -> downloads.expect(link.target().source().target(), link.copy()));
+    }
+
+    /** As {@link #first}, while the owner makes and prunes backups: if one has gone, its folder is listed again. */
+    Optional<Found> firstBesideOwner(Supplier<List<Found>> backups, BackupReader.Taker taker,
+            Consumer<UnusableCopy> unusable) throws RestoreException, CloudException, IOException {
+        for (int listed = 1; listed < LISTINGS && !backups.get().isEmpty(); listed++) {
+            Found wanted = backups.get().getFirst();
+            Optional<Found> taken = first(List.of(wanted), taker, _ -> {});
+            if (taken.isPresent()) {
+                return taken;
+            }
+            if (!listAgain(wanted)) {
+                break;
+            }
+        }
+        return first(backups.get(), taker, unusable);
+    }
+
+    /** Returns whether the backups beside this one have changed. */
+    private boolean listAgain(Found backup) throws CloudException {
+        String key = backup.copy().ref().key().value();
+        try {
+            List<StoredBackups.Entry> now = StoredBackups
+                    .in(backup.target().source().target().store(), key.substring(0, key.lastIndexOf('/') + 1)).all();
+            if (now.isEmpty() || now.equals(backup.all())) {
+                return false;
+            }
+            backup.all().clear();
+            backup.all().addAll(now);
+            return true;
+        } catch (CloudException e) {
+            failed(backup.target(), e);
+            return false;
+        }
     }
 
     /** Hands over the first backup that can be used. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -77,7 +78,7 @@ public final class Restore {
     }
 
     private enum Mode {
-        TAKE_OVER, REHEARSAL, FORMER_OWNER
+        TAKE_OVER, REHEARSAL, FORMER_OWNER, READ_ONLY
     }
 
     /**
@@ -101,7 +102,7 @@ public final class Restore {
      */
     public RestoreReport run(DirectoryRebuild rebuild, LostObjects lost)
             throws RestoreException, CloudException, IOException {
-        return run(rebuild, lost, Optional.empty(), Mode.TAKE_OVER);
+        return run(rebuild, lost, Optional.empty(), Mode.TAKE_OVER, Instant.MAX);
     }
 
     /**
@@ -111,23 +112,30 @@ public final class Restore {
      */
     public RestoreReport rehearse(DirectoryRebuild rebuild, LostObjects lost)
             throws RestoreException, CloudException, IOException {
-        return run(rebuild, lost, Optional.empty(), Mode.REHEARSAL);
+        return run(rebuild, lost, Optional.empty(), Mode.REHEARSAL, Instant.MAX);
     }
 
     /** Restores a cluster that owned the named target before. The targets are only read. */
     public RestoreReport ofFormerOwner(ClusterId cluster, DirectoryRebuild rebuild, LostObjects lost)
             throws RestoreException, CloudException, IOException {
-        return run(rebuild, lost, Optional.of(cluster), Mode.FORMER_OWNER);
+        return run(rebuild, lost, Optional.of(cluster), Mode.FORMER_OWNER, Instant.MAX);
     }
 
-    private RestoreReport run(DirectoryRebuild rebuild, LostObjects lost, Optional<ClusterId> wanted, Mode mode)
+    /** Restores each bucket's last backup up to a time, while the owner goes on. The targets are only read. */
+    public RestoreReport readOnly(Instant asOf, DirectoryRebuild rebuild, LostObjects lost)
+            throws RestoreException, CloudException, IOException {
+        return run(rebuild, lost, Optional.empty(), Mode.READ_ONLY, asOf);
+    }
+
+    private RestoreReport run(DirectoryRebuild rebuild, LostObjects lost, Optional<ClusterId> wanted, Mode mode,
+            Instant asOf)
             throws RestoreException, CloudException, IOException {
         try (var downloads = new BackupDownloads(scratch)) {
             Owner owner = named.ownership().owner().orElseThrow(() -> new RestoreException("target "
                     + named.target().name()
                     + " belongs to no cluster, so no node has left backups there; see that bucket, folder and prefix are"
                     + " those of the lost node"));
-            return restore(rebuild, downloads, lost, owner, wanted.orElse(new ClusterId(owner.cluster())), mode);
+            return restore(rebuild, downloads, lost, owner, wanted.orElse(new ClusterId(owner.cluster())), mode, asOf);
         } catch (RestoreException e) {
             rebuild.discard();
             throw e;
@@ -135,22 +143,27 @@ public final class Restore {
     }
 
     private RestoreReport restore(DirectoryRebuild rebuild, BackupDownloads downloads, LostObjects lost, Owner owner,
-            ClusterId cluster, Mode mode)
+            ClusterId cluster, Mode mode, Instant asOf)
             throws RestoreException, CloudException, IOException {
         String name = named.target().name();
-        var sources = new BackupSources(name, scratch, downloads, rebuild::merge);
+        var sources = new BackupSources(name, asOf, scratch, downloads, rebuild::merge);
         sources.add(named, owner, cluster);
         if (sources.all().getFirst().copies().isEmpty()) {
             throw new RestoreException("target " + name + " belongs to cluster " + cluster
                     + " and holds no backup of it; a backup is made by the first release, or by spillway backup create");
         }
         Files.createDirectories(scratch);
-        Optional<Found> settings = takeNamespace(sources, cluster, rebuild);
+        Optional<Found> settings = takeNamespace(sources, cluster, rebuild, mode);
+        Optional<Instant> earliest = sources.earliest(cluster).filter(asOf::isBefore);
+        if (earliest.isPresent()) {
+            throw new RestoreException("no bucket has a backup as of " + asOf + "; name " + earliest.get()
+                    + " or a later time");
+        }
         Optional<StoredBackups.Entry> namespace = settings.map(Found::copy);
         Optional<String> plainSettings = settings.map(Found::target)
                 .filter(from -> named.plain() == PlainBackups.REFUSED && from.source().plain() == PlainBackups.TRUSTED)
                 .map(Opened::name);
-        takeContainers(sources, cluster, rebuild);
+        takeContainers(sources, cluster, rebuild, mode);
         List<ClusterId> formerOwners = mode == Mode.FORMER_OWNER ? List.of() : sources.formerOwners(cluster);
         for (ClusterId former : formerOwners) {
             inherit(sources, former, rebuild);
@@ -163,10 +176,12 @@ public final class Restore {
                 .max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
         Target target = sources.all().getFirst().source().target();
         requireName(target, rebuilt);
-        Map<String, Owner> fenced = mode == Mode.FORMER_OWNER ? Map.of() : fence(sources, cluster, mode);
+        Map<String, Owner> fenced = mode == Mode.FORMER_OWNER || mode == Mode.READ_ONLY
+                ? Map.of()
+                : fence(sources, cluster, mode);
         Map<String, ClusterId> taken = sources.all().stream()
                 .filter(each -> mode != Mode.FORMER_OWNER && !fenced.containsKey(each.name())
-                        && !each.source().readOnly())
+                        && !each.source().readOnly() && !each.owner().cluster().equals(cluster.value()))
                 .collect(Collectors.toMap(Opened::name, each -> new ClusterId(each.owner().cluster())));
         rebuild.publish();
         return new RestoreReport(cluster, fenced.getOrDefault(name, owner),
@@ -184,15 +199,15 @@ public final class Restore {
     }
 
     /** A copy of the namespace lists targets, which may have a newer copy that lists further ones. */
-    private Optional<Found> takeNamespace(BackupSources sources, ClusterId cluster,
-            DirectoryRebuild rebuild)
+    private Optional<Found> takeNamespace(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
             throws RestoreException, CloudException, IOException {
         List<StoredBackups.Entry> taken = new ArrayList<>();
         Optional<Found> last = Optional.empty();
         while (true) {
-            Optional<Found> newer = sources.first(
-                    sources.ofNamespace(cluster).stream().takeWhile(found -> !taken.contains(found.copy())).toList(),
-                    (file, _, _) -> rebuild.takeNamespace(file), unusable::add);
+            Optional<Found> newer = first(sources, mode,
+                    () -> sources.ofNamespace(cluster).stream().takeWhile(found -> !taken.contains(found.copy()))
+                            .toList(),
+                    (file, _, _) -> rebuild.takeNamespace(file));
             if (newer.isEmpty()) {
                 return last;
             }
@@ -202,15 +217,22 @@ public final class Restore {
         }
     }
 
-    private void takeContainers(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild)
+    private Optional<Found> first(BackupSources sources, Mode mode, Supplier<List<Found>> backups,
+            BackupReader.Taker taker) throws RestoreException, CloudException, IOException {
+        return mode == Mode.READ_ONLY
+                ? sources.firstBesideOwner(backups, taker, unusable::add)
+                : sources.first(backups.get(), taker, unusable::add);
+    }
+
+    private void takeContainers(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
             throws RestoreException, CloudException, IOException {
         List<ContainerRef> containers = sources.containers(cluster);
         sources.expect(cluster, containers);
         int fetched = 0;
         for (ContainerRef container : containers) {
             progress.fetching(++fetched, containers.size());
-            Optional<Found> taken = sources.first(sources.of(cluster, container),
-                    (file, backup, made) -> rebuild.takeContainer(container, file, backup, made), unusable::add);
+            Optional<Found> taken = first(sources, mode, () -> sources.of(cluster, container),
+                    (file, backup, made) -> rebuild.takeContainer(container, file, backup, made));
             if (taken.isEmpty()) {
                 notBrought.add(container);
             } else {

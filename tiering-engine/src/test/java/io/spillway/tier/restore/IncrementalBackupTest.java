@@ -5,22 +5,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.TargetIdentity;
+import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.directory.ContainerCommand.Graces;
+import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
 import io.spillway.tier.backup.StoredBackups;
+import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;
+import io.spillway.tier.target.Compression;
+import io.spillway.tier.target.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 class IncrementalBackupTest extends RestoreScenario {
     private void fill(TestNode node) throws Exception {
@@ -60,6 +69,32 @@ class IncrementalBackupTest extends RestoreScenario {
         try (TestNode node = open()) {
             assertThat(stats(node, "k0", "k1")).isEqualTo(before);
             assertThat(node.cluster().directory().recount(node.bucket().ref())).isEqualTo(Usage.NONE);
+        }
+    }
+
+    @Test
+    void aReadOnlyRestoreListsABucketAgainWhoseBackupWasPrunedMeanwhile() throws Exception {
+        try (TestNode node = open()) {
+            node.createBucket();
+            node.put("first", new byte[0]);
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+            String listed = containerBackup(node);
+            var target = new Target("cold", "COLD", node.cloud(), () -> {}, new TestKeys(), Compression.off());
+            var restore = new Restore(
+                    new Restore.Source(target, TargetOwnership.of(node.cloud()), Restore.PlainBackups.TRUSTED, false),
+                    Map::of, folder.resolve("view/scratch"), (_, _) -> assertThatCode(() -> {
+                        node.put("second", new byte[0]);
+                        backUp(node);
+                    }).doesNotThrowAnyException());
+
+            RestoreReport report = restore.readOnly(Instant.MAX,
+                    DirectoryRebuilder.begin(new DirectoryRebuilder.Settings(folder.resolve("view/directory"), Set.of(),
+                            new Graces(TestNode.GARBAGE_GRACE), new DirectoryRebuilder.Secrets.Dropped()), clock),
+                    _ -> {});
+
+            assertThat(backups(node.cloud())).doesNotContain(listed);
+            assertThat(report.unusable()).isEmpty();
+            assertThat(report.rebuilt().totals().objects()).isEqualTo(2);
         }
     }
 

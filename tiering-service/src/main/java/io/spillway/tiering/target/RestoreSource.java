@@ -187,6 +187,17 @@ public final class RestoreSource implements AutoCloseable {
                 () -> ownership.owner(), EncryptionKeys.NONE, Compression.off());
     }
 
+    /** Returns the target with all keys that a recovery key opens there, those of former owners too. */
+    public Target target(Optional<RecoveryKey> recovery) throws CredentialsException, TierException, CloudException {
+        RecoveredKeys keys = unlock(recovery, RecoveredKeys.Missing.ACCEPTED);
+        if (recovery.isPresent()) {
+            for (ClusterId other : ClusterFolders.besides(cluster(), store)) {
+                keys = keys.with(store, other, recovery.get());
+            }
+        }
+        return new Target(request.name(), request.name(), store, () -> ownership.owner(), keys, Compression.off());
+    }
+
     public TargetOwnership ownership() {
         return ownership;
     }

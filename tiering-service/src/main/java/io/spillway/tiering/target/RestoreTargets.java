@@ -119,15 +119,27 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
         return new Target(name, name, store, () -> ownership.owner(), this, Compression.off());
     }
 
+    /** Records that the restored node only reads its targets. */
+    public static void registerReadOnly(TargetRecords records) {
+        for (TargetRecord record : records.list()) {
+            Map<String, String> settings = new HashMap<>(record.settings());
+            settings.put(TargetOptions.READ_ONLY, "on");
+            records.put(new TargetRecord(record.name(), record.kind(), record.fingerprint(), record.ownerEpoch(),
+                    settings, record.credentials()));
+        }
+    }
+
     /** Records the new claims in the restored node. */
     public void register(TargetRecords records, RestoreReport.Reach reach) {
+        if (named.formerOwner().isPresent()) {
+            registerReadOnly(records);
+            return;
+        }
         for (TargetRecord record : records.list()) {
             Map<String, String> settings = new HashMap<>(record.settings());
             long epoch = record.ownerEpoch();
             Owner owner = reach.fenced().get(record.name());
-            if (named.formerOwner().isPresent()) {
-                settings.put(TargetOptions.READ_ONLY, "on");
-            } else if (owner != null) {
+            if (owner != null) {
                 settings.remove(TargetOptions.READ_ONLY);
                 epoch = Math.max(epoch, owner.epoch());
             } else if (reach.unread().containsKey(record.name())) {

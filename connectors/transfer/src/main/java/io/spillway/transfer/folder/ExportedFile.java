@@ -32,7 +32,7 @@ import static java.time.temporal.ChronoField.NANO_OF_SECOND;
  * The file, link or folder that an object becomes. Keys and metadata come from clients, so nothing is written through a symbolic
  * link, and no file becomes setuid or setgid.
  */
-final class ExportedFile {
+public final class ExportedFile {
     private static final int NAME_MAX = 255;
 
     private final Path root;
@@ -73,7 +73,7 @@ final class ExportedFile {
     }
 
     /** Why a key cannot be a path below the export's folder; empty if it can. */
-    static Optional<String> objection(String name, long size) {
+    public static Optional<String> objection(String name, long size) {
         if (name.endsWith("/") && size > 0) {
             return Optional.of("it ends in a slash, but has contents");
         }

@@ -186,6 +186,12 @@ public abstract sealed class ObjectStoreException extends Exception {
             return new ReadOnly("this site is a secondary and read only; write to " + writer);
         }
 
+        /** The appliance shows another one's backups. */
+        public static ReadOnly view() {
+            return new ReadOnly("this appliance is a read-only view of a backup; make changes on the appliance that"
+                    + " owns the target");
+        }
+
         /** The other site deletes objects because they are in this container. */
         public static ReadOnly keeps(ContainerName container) {
             return new ReadOnly(

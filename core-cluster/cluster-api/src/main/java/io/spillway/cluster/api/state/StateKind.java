@@ -155,6 +155,7 @@ public enum StateKind {
                     "moved-today"),
             Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
     ALLOWED_FOLDERS("folders allowed for imports and exports", localFiles("import.folders", "export.folders"), Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
+    READ_ONLY_VIEW("mark of a read-only view", localFiles("read-only"), Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
     READ_CACHE("read cache", localFiles("cache"), Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
     WORKING_FILES("Raft log and working files",
             localFiles("directory", "directory.*", "scratch", "native", "lock", "run", "restoring"),

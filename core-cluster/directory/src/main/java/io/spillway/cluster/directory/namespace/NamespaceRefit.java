@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -151,6 +152,15 @@ public final class NamespaceRefit implements AutoCloseable {
         dropped.kinds().stream().filter(kind -> kind.restore() != StateKind.Restore.RESTORED_CLOSED)
                 .forEach(kind -> CataloguedRows.delete(file, kind));
         return dropped;
+    }
+
+    /** Removes all credentials but those of targets, and all that would start work or call out. */
+    public void dropAccessAndWork() {
+        Stream.of(StateKind.ACCESS_KEYS, StateKind.IDENTITIES, StateKind.ADMIN_KEYS, StateKind.FUNCTIONS,
+                StateKind.FUNCTION_MODULES, StateKind.POLICIES, StateKind.WEBHOOKS, StateKind.ALERT_CHANNELS,
+                StateKind.PAIRING, StateKind.NAMESPACE_PAIRINGS, StateKind.RECALLS, StateKind.TRANSFERS,
+                StateKind.TRANSFER_FINDINGS, StateKind.TRANSFER_CREDENTIALS, StateKind.CHECKPOINTS,
+                StateKind.REQUESTED_WORK).forEach(kind -> CataloguedRows.delete(file, kind));
     }
 
     /** Has the node take no writes, if there is another site: that one may have more than the backup. */

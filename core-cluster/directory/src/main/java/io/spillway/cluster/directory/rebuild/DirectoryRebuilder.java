@@ -65,6 +65,8 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     private final Inheritance inheritance;
     private Optional<ChunkRelink.Locator> locator = Optional.empty();
 
+    private boolean readOnly;
+
     private record Backup(RemoteObject object, Instant made) {}
 
     /** What is done with access keys and credentials of targets, which are sealed by the node's master key. */
@@ -134,6 +136,11 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     /** Has the rebuild look for chunk files that are no longer where a backup says. */
     public void relinkWith(ChunkRelink.Locator chunks) {
         locator = Optional.of(chunks).filter(_ -> !settings.volumes().isEmpty());
+    }
+
+    /** Leaves out what a read-only view must not have: an old backup revives revoked keys, and its jobs are the owner's. */
+    public void dropAccessAndWork() {
+        readOnly = true;
     }
 
     @Override
@@ -266,6 +273,9 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
             index.noteTime(Stream.concat(facts.values().stream().map(Facts::latest),
                     backups.values().stream().map(Backup::made)).reduce(now, DirectoryRebuilder::later)
                     .toEpochMilli(), now.toEpochMilli(), LogPosition.START.index());
+            if (readOnly) {
+                namespace.dropAccessAndWork();
+            }
             Rebuilt.Dropped dropped = secrets(namespace);
             namespace.commit(Math.max(newestTerm, tally.newestTerm()));
             Rebuilt rebuilt = tally.rebuilt(findings, dropped);

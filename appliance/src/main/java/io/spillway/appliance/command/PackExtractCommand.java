@@ -1,0 +1,176 @@
+package io.spillway.appliance.command;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.Writer;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.cli.common.AnswerOptions;
+import io.spillway.cli.common.ConsoleCommand;
+import io.spillway.cli.common.ExitCode;
+import io.spillway.cli.tiering.TargetOptions;
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.keys.RecoveryKey;
+import io.spillway.tier.pack.PackIdentity;
+import io.spillway.tier.restore.PackedVersions;
+import io.spillway.tiering.target.RestoreSource;
+import io.spillway.tiering.target.TargetProviders;
+import io.spillway.transfer.folder.ExportedFile;
+import io.spillway.transfer.folder.FileNames;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "extract", description = {
+        "Salvages files from the packs in a target, without an appliance or a backup. Only reads the target.",
+        "Packs know nothing of deletes, renames, metadata or server-side encryption, so check the files before you use them."}, footer = {
+                "%nExample:", "  spillway target extract --from archive --type directory --path /mnt/archive \\",
+                "      --to /srv/salvage"})
+final class PackExtractCommand extends ConsoleCommand implements Callable<Integer> {
+    private static final String LABEL = "SALVAGE.txt";
+    private static final String CAUTION = "This is salvage. Deleted objects reappear, renamed ones may have their old names,"
+            + " and those with server-side encryption are ciphertext.";
+
+    @Parameters(paramLabel = "PACK", description = "Keys of packs, as an audit names them, or their beginnings (default: all packs).")
+    private List<String> packs = new ArrayList<>();
+
+    @Option(names = "--from", required = true, paramLabel = "NAME", description = "The target's name in its appliance.")
+    private String name = "";
+
+    @Mixin
+    private final TargetOptions target = new TargetOptions();
+
+    @Option(names = "--recovery-key", paramLabel = "FILE", description = "A file with the recovery key, which is required for an encrypted target.")
+    private Optional<Path> recoveryKey = Optional.empty();
+
+    @Option(names = "--to", required = true, paramLabel = "DIR", description = "A new or empty folder. Each key's newest version goes to newest/ACCOUNT/BUCKET/KEY, and others to versions/.")
+    private Path folder = Path.of("");
+
+    @Mixin
+    private final AnswerOptions answer = new AnswerOptions();
+
+    /** What was extracted, and under {@code problems}, a sentence each, what was not. */
+    @Serdeable
+    record SalvagedFiles(int packs, long files, long bytes, List<String> problems) {}
+
+    @Override
+    public Integer call() throws Exception {
+        Optional<RecoveryKey> recovery = recoveryKey.isPresent()
+                ? Optional.of(RecoveryCommand.read(recoveryKey.get()))
+                : Optional.empty();
+        folder = folder.toAbsolutePath().normalize();
+        try (RestoreSource from = RestoreSource.open(RestoreCommand.describe(name, target),
+                new TargetProviders(folder, List.of()))) {
+            requireEmpty();
+            var versions = new PackedVersions(from.target(recovery));
+            List<String> problems = new ArrayList<>();
+            for (String prefix : packs.isEmpty() ? List.of("") : packs) {
+                if (!versions.scan(prefix, problems::add)) {
+                    throw new RefusedException("target " + name + " has no pack" + (prefix.isEmpty()
+                            ? "s"
+                            : " whose key begins with " + prefix + "; leave out the target's own prefix"));
+                }
+            }
+            SalvagedFiles result = extract(versions, problems);
+            answer.print(AdminClient.write(result), () -> text(result));
+            return problems.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
+        } catch (CloudException | IOException e) {
+            throw new RefusedException("the extraction has stopped: " + e + "; run it again into an empty folder");
+        }
+    }
+
+    /** An empty folder has no file to overwrite, and no symbolic link to follow. */
+    private void requireEmpty() throws IOException, RefusedException {
+        if (Files.exists(folder)) {
+            try (Stream<Path> entries = Files.list(folder)) {
+                if (entries.findAny().isPresent()) {
+                    throw new RefusedException(folder + " is not empty; name a new folder with --to");
+                }
+            }
+        }
+    }
+
+    private SalvagedFiles extract(PackedVersions versions, List<String> problems) throws IOException {
+        Files.createDirectories(folder,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Map<String, Instant> newest = new HashMap<>();
+        versions.all().forEach(version -> newest.merge(path(version.identity()),
+                version.identity().version().written(), BinaryOperator.maxBy(Comparator.naturalOrder())));
+        long files = 0;
+        long bytes = 0;
+        Path partial = folder.resolve("partial");
+        try (Writer label = Files.newBufferedWriter(folder.resolve(LABEL))) {
+            label.write(CAUTION + "\n\nFILE\tVERSION\tOBJECT\n");
+            for (PackedVersions.Version version : versions.all()) {
+                PackIdentity is = version.identity();
+                try {
+                    try (OutputStream out = Files.newOutputStream(partial)) {
+                        versions.copy(version, out);
+                    }
+                    Files.setLastModifiedTime(partial, FileTime.from(is.version().written()));
+                    String file = place(partial, version, is.version().written().equals(newest.get(path(is))));
+                    label.write(file + "\t" + is.version() + "\t" + path(is) + "\n");
+                    files++;
+                    bytes += version.size();
+                } catch (CloudException | IOException e) {
+                    Files.deleteIfExists(partial);
+                    problems.add(path(is) + ", version " + is.version() + ": " + e.getMessage());
+                }
+            }
+        }
+        return new SalvagedFiles(versions.packs(), files, bytes, problems);
+    }
+
+    private static String path(PackIdentity is) {
+        return is.account() + "/" + is.container() + "/" + is.key();
+    }
+
+    /** Moves a file to the first place that it can have: a key may be no path, or the folder of another key. */
+    private String place(Path partial, PackedVersions.Version version, boolean isNewest) throws IOException {
+        PackIdentity is = version.identity();
+        String older = "versions/" + is.version() + "/" + path(is);
+        for (String file : isNewest ? List.of("newest/" + path(is), older) : List.of(older)) {
+            if (ExportedFile.objection(file, version.size()).isEmpty()) {
+                Path wanted = FileNames.path(FileNames.text(folder) + "/" + file);
+                try {
+                    Files.createDirectories(wanted.getParent());
+                    Files.move(partial, wanted);
+                    return file;
+                } catch (FileSystemException _) {
+                    // The last place below fails too, unless the name was the cause.
+                }
+            }
+        }
+        Path unnamed = Files.createTempFile(Files.createDirectories(folder.resolve("unnamed")), "", "");
+        return folder.relativize(Files.move(partial, unnamed, StandardCopyOption.REPLACE_EXISTING)).toString();
+    }
+
+    private String text(SalvagedFiles result) {
+        StringBuilder text = new StringBuilder("salvaged %s (%s) from %s; %s lists them%n%s%n".formatted(
+                Plural.count(result.files(), "file"), new DataSize(result.bytes()),
+                Plural.count(result.packs(), "pack"), folder.resolve(LABEL), CAUTION));
+        result.problems().forEach(problem -> text.append("not extracted: ").append(problem).append('\n'));
+        return text.toString();
+    }
+}

@@ -1,0 +1,145 @@
+package io.spillway.appliance.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.credentials.AccessKeyGenerator;
+import io.spillway.appliance.node.ReadOnlyView;
+import io.spillway.appliance.wiring.Appliance;
+import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.datadirectory.NodeIdentity;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** Isolated, because an appliance takes over the process's logging. */
+@Isolated
+class ReadOnlyRestoreTest extends DisasterScenario {
+    private Appliance serve(String... settings) throws Exception {
+        var configuration = new Configuration.Builder().data(folder.resolve("restored-1/data").toString())
+                .s3("127.0.0.1:0").admin("127.0.0.1:0").set("export.folders=" + folder.resolve("export"));
+        for (String setting : settings) {
+            configuration.set(setting);
+        }
+        return Appliance.start(configuration.build(), "test", Map.of(), Clock.systemUTC(), Optional.empty());
+    }
+
+    private static S3Client s3(Appliance appliance, AwsCredentialsProvider credentials) {
+        return S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1).forcePathStyle(true)
+                .credentialsProvider(credentials).build();
+    }
+
+    private static AwsCredentialsProvider signedBy(String id, String secret) {
+        return StaticCredentialsProvider.create(AwsBasicCredentials.create(id, secret));
+    }
+
+    private Map<Path, String> target() throws Exception {
+        Map<Path, String> contents = new TreeMap<>();
+        for (Path file : files("cold", "")) {
+            contents.put(file, Files.getLastModifiedTime(file) + " " + Arrays.hashCode(Files.readAllBytes(file)));
+        }
+        return contents;
+    }
+
+    @Test
+    void aViewShowsWhatWasOverwrittenTenMinutesAgoAndChangesNothing() throws Exception {
+        ahead = Duration.ofMinutes(-10);
+        NodeIdentity identity = NodeIdentity.fresh(Clock.systemUTC());
+        TierOnDisk production = start("a", identity);
+        addTarget(production, "cold", "encryption", "on");
+        var key = new AccessKeyGenerator(new SecureRandom()).next(AccountName.DEFAULT);
+        production.keys().add(key, Optional.empty());
+        tier(production, "docs", "overwritten", "cold");
+        tier(production, "docs", "deleted", "cold");
+        rule(production, "docs", "object.age > days(100)", "tier: cold");
+        backUp(production, "cold");
+        Instant good = Instant.now().plus(ahead).plusSeconds(60);
+        ahead = Duration.ZERO;
+        production.delete("docs", "deleted");
+        tier(production, "docs", "overwritten", content("damage"), "cold");
+        backUp(production, "cold");
+        production.close();
+        Map<Path, String> before = target();
+
+        var answer = answer(restore("cold", "--read-only", "--as-of", good, "--master-key",
+                folder.resolve("a/data/master.key")));
+
+        assertThat(answer.problems()).isEmpty();
+        assertThat(answer.fencedTargets()).isEmpty();
+        assertThat(answer.safeUntil()).isEqualTo(
+                answer.buckets().getFirst().asOf().plus(Duration.ofDays(7)).truncatedTo(ChronoUnit.SECONDS));
+        serve().close();
+        Files.createDirectory(folder.resolve("export"));
+        try (Appliance view = serve();
+                S3Client root = s3(view, ProfileCredentialsProvider.builder().profileFile(ProfileFile.builder()
+                        .content(view.data().resolve("credentials")).type(ProfileFile.Type.CREDENTIALS).build())
+                        .profileName("default").build());
+                S3Client former = s3(view, signedBy(key.id(), key.secret().reveal()))) {
+            assertThat(root.getObjectAsBytes(get -> get.bucket("docs").key("overwritten")).asByteArray())
+                    .isEqualTo(content("overwritten"));
+            assertThatThrownBy(() -> root.deleteObject(delete -> delete.bucket("docs").key("deleted")))
+                    .hasMessageContaining("read-only view");
+            assertThatThrownBy(former::listBuckets).hasMessageContaining("403");
+            for (String change : List.of("target take-over cold --yes", "backup create --to cold")) {
+                assertThat(run(view, change).err()).as(change).contains("read-only");
+            }
+            assertThat(run(view, "policy list").out()).doesNotContain("docs");
+            assertThat(run(view, "status").out()).contains(answer.safeUntil().toString());
+            assertThat(run(view, "key create --account default").code()).isZero();
+            CommandRun export = run(view, "bucket export docs " + folder.resolve("export") + " --yes --wait");
+            assertThat(export.code()).as(export.err()).isZero();
+            assertThat(folder.resolve("export/deleted")).hasBinaryContent(content("deleted"));
+        }
+        assertThatThrownBy(() -> serve("volumes=" + folder.resolve("a/data/volume")))
+                .hasMessageContaining("read-only view");
+        assertThat(restore("cold", "--read-only", "--as-of", "2020-01-01").err()).contains("no bucket has a backup");
+        assertThat(restore("cold", "--as-of", good).err()).contains("--as-of needs --read-only");
+
+        assertThat(target()).isEqualTo(before);
+        production = start("a", identity);
+        tier(production, "docs", "later", "cold");
+        backUp(production, "cold");
+        assertThat(production.read("docs", "overwritten")).isEqualTo(content("damage"));
+    }
+
+    @Test
+    void aBucketThatWasPublicIsClosedInAView() {
+        var anonymous = new RequestContext(new RequestContext.Principal.AccountPrincipal(AccountName.DEFAULT, "",
+                KeyRights.ALL, Identity.ANONYMOUS), "test", Instant.MAX);
+
+        assertThatThrownBy(() -> ReadOnlyView.guard((_, _, _, _) -> {}).authorise(anonymous,
+                Authoriser.Action.LIST_OBJECTS,
+                new Authoriser.Resource.ContainerResource(AccountName.DEFAULT, new ContainerName("docs"))))
+                .isInstanceOf(ObjectStoreException.AccessDenied.class);
+    }
+
+    private static CommandRun run(Appliance appliance, String command) {
+        return CommandRun.of((Object[]) (command + " --data " + appliance.data()).split(" "));
+    }
+}
