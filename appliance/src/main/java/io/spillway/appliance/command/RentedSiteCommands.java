@@ -3,6 +3,7 @@ package io.spillway.appliance.command;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -51,7 +53,7 @@ final class RentedSiteCommands {
 
     /** Which site, and where its machine is. */
     static final class Rented {
-        @Parameters(paramLabel = "NAME", description = "The site's name: 1 to 63 letters, digits, - and _")
+        @Parameters(index = "0", paramLabel = "NAME", description = "The site's name: 1 to 63 letters, digits, - and _")
         private String name = "";
 
         @Option(names = "--provider", paramLabel = "CLOUD", defaultValue = "ec2", description = "The cloud provider: ec2 (Amazon EC2).")
@@ -70,13 +72,17 @@ final class RentedSiteCommands {
             void with(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception;
         }
 
-        /** Does it with the appliance here and the machines there; a failure of the cloud is told like one of the appliance. */
-        private int run(Work work) throws Exception {
+        private void requireName() throws RefusedException {
             if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}")) {
                 throw new RefusedException(
                         "\"" + name
                                 + "\" is not a valid site name; write 1 to 63 letters, digits, - and _, a letter or digit first");
             }
+        }
+
+        /** Does it with the appliance here and the machines there; a failure of the cloud is told like one of the appliance. */
+        private int run(Work work) throws Exception {
+            requireName();
             try (AdminClient client = appliance.connect();
                     Progress progress = new Progress(spec.commandLine().getErr());
                     SiteInstance instance = new SiteInstance(name, provider, region,
@@ -115,10 +121,14 @@ final class RentedSiteCommands {
     @Command(name = "launch", description = {
             "Launches a cloud instance that runs this build as the secondary site.",
             "Shows the cost and asks for confirmation. After a failure, run it again to resume.",
-            "Uses the cloud credentials configured for the provider's tools. This site opens all connections between the sites."}, footer = {
+            "Uses the cloud credentials configured for the provider's tools. This site opens all connections between the sites.",
+            "With --restore, the instance restores from a target and serves, and no appliance need run here."}, footer = {
                     "%nExample:",
                     "  spillway site launch cloud --provider ec2 --region eu-west-1 --type t3.large \\",
-                    "      --volume 200GB --buckets 'raw-*'"})
+                    "      --volume 200GB --buckets 'raw-*'",
+                    "  spillway site launch rescue --type t3.large --volume 200GB --restore -- \\",
+                    "      --from cold --type s3 --bucket my-archive --credentials aws-key \\",
+                    "      --recovery-key recovery --master-key master.key"})
     static final class LaunchCommand extends ConsoleCommand implements Callable<Integer> {
         @Mixin
         private SiteSettingsCommand.Consent consent = new SiteSettingsCommand.Consent();
@@ -141,12 +151,48 @@ final class RentedSiteCommands {
         @Option(names = "--package", paramLabel = "FILE", description = "The Spillway package to install, such as one for another CPU architecture (default: this build).")
         private Optional<Path> file = Optional.empty();
 
+        @Option(names = "--restore", description = "Restore from a target instead of following this site. The options of \"spillway backup restore\" follow after --.")
+        private boolean restore;
+
+        @Parameters(index = "1..*", paramLabel = "RESTORE-OPTION", description = "With --restore: the target and the key files.")
+        private List<String> restoreOptions = new ArrayList<>();
+
         @Mixin
         private Confirmation confirmation = new Confirmation();
 
         @Override
         public Integer call() throws Exception {
-            return rented.run(this::launch);
+            if (restore == restoreOptions.isEmpty() || restore && !patterns.isEmpty()) {
+                throw new ParameterException(rented.spec.commandLine(), "write either NAME with --buckets, or NAME"
+                        + " with --restore and, after --, the options of \"spillway backup restore\"");
+            }
+            return restore ? restore() : rented.run(this::launch);
+        }
+
+        private int restore() throws Exception {
+            rented.requireName();
+            RemoteRestore wanted = RemoteRestore.of(restoreOptions);
+            String endpoint;
+            try (Progress progress = new Progress(err());
+                    SiteInstance instance = new SiteInstance(rented.name, rented.provider, rented.region,
+                            wanted.cluster().toString(), progress::say)) {
+                if (!instance.exists()) {
+                    Size size = SiteInstance.size(type, volume);
+                    confirmation.require(instance.quote(size) + (wanted.readOnly()
+                            ? ""
+                            : " It takes over all targets of cluster " + wanted.cluster()
+                                    + ": a node of that cluster that still runs can no longer write there."));
+                    instance.launch(size, from, file, wanted.order());
+                }
+                endpoint = instance.awaitRestore();
+            } catch (CloudException | ProvisioningException e) {
+                throw new RefusedException(String.valueOf(e.getMessage()));
+            }
+            out().println("site " + rented.name + " is restored, at " + endpoint + ". On the instance,"
+                    + " /var/log/spillway-restore.log tells what is missing, and /var/lib/spillway/credentials has"
+                    + " the new root key");
+            out().flush();
+            return ExitCode.DONE;
         }
 
         private void launch(AdminClient appliance, SiteInstance instance, Progress progress) throws Exception {

@@ -1,8 +1,10 @@
 package io.spillway.system.cloud;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,6 +12,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.machine.RentedMachines;
 import io.spillway.cloud.api.machine.RentedMachines.Contents;
 import io.spillway.cloud.api.machine.RentedMachines.Machine;
+import io.spillway.cloud.api.machine.RentedMachines.RestoreOrder;
 import io.spillway.cloud.api.machine.RentedMachines.Size;
 import io.spillway.cloud.api.machine.RentedMachines.State;
 import io.spillway.cloud.ec2.Ec2Cloud;
@@ -20,7 +23,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.ec2.Ec2Client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,7 +64,8 @@ class Ec2MachinesIT {
     }
 
     private Contents contents(String processor, String invitation) {
-        return new Contents(archive, processor, "c0ffee", invitation, 9320, "198.51.100.7/32", "default", "");
+        return new Contents(archive, processor, "c0ffee", invitation, 9320, "198.51.100.7/32", "default", "",
+                Optional.empty());
     }
 
     @Test
@@ -91,6 +98,41 @@ class Ec2MachinesIT {
             assertThat(others.find("cloud")).isEmpty();
         }
         assertThat(machines.find("cloud")).map(Machine::id).contains(ours.id());
+    }
+
+    @Test
+    void theKeysOfARestoreAreInNoUserDataAndGoWithThePackage(LocalStack localStack) throws Exception {
+        String secret = Base64.getEncoder().encodeToString("the recovery key".getBytes(UTF_8));
+        var order = new RestoreOrder(List.of("--prefix=it's $(here)"),
+                List.of(new RestoreOrder.FileOption("--recovery-key", secret)));
+        Machine machine = machines.launch("cloud", SIZE, new Contents(archive, "x86_64", "c0ffee", "", 9320,
+                "198.51.100.7/32", "default", "", Optional.of(order)), _ -> {});
+        String userData;
+        try (Ec2Client ec2 = Ec2Client.builder().endpointOverride(localStack.endpoint()).region(Region.EU_WEST_3)
+                .build()) {
+            userData = new String(Base64.getDecoder().decode(
+                    ec2.describeInstanceAttribute(request -> request.instanceId(machine.id()).attribute("userData"))
+                            .userData().value()),
+                    UTF_8);
+        }
+        // The settings, and the script's own lines that fetch and open the order.
+        String script = "set -e; secrets=.\n" + userData.substring(0, userData.indexOf("# Makes a new machine"))
+                + userData.substring(userData.indexOf("    curl --fail"), userData.indexOf("    chown -R"))
+                + "printf '%s\\n' \"${arguments[@]}\" >arguments";
+        ProcessBuilder open = new ProcessBuilder("bash", "-c", script).directory(folder.toFile());
+        open.environment().put("no_proxy", "*");
+
+        assertThat(userData).doesNotContain(secret, "it's").contains("restore='" + localStack.endpoint())
+                .containsPattern("restore='.*X-Amz-Expires=3600");
+        assertThat(machines.find("cloud")).map(Machine::invitation).contains("");
+        assertThat(open.start().waitFor()).isZero();
+        assertThat(Files.readAllLines(folder.resolve("arguments"))).containsExactly("--prefix=it's $(here)",
+                "--recovery-key", "./0");
+        assertThat(folder.resolve("0")).hasContent("the recovery key");
+        assertThat(Files.readString(folder.resolve("sealed"), StandardCharsets.ISO_8859_1)).doesNotContain(secret);
+
+        machines.clean();
+        assertThat(open.start().waitFor()).isNotZero();
     }
 
     @Test

@@ -37,6 +37,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.InstanceStateName;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -141,6 +142,46 @@ class RentedSiteIT {
             cli.done("site promote --yes --namespace lab");
             assertThat(site.run("terminate", "--yes", "--namespace", "lab").code()).isZero();
             assertThat(running(ec2)).isEmpty();
+        }
+    }
+
+    @Test
+    void aLaunchedMachineRestoresALostApplianceFromItsTarget(LocalStack localStack) throws Exception {
+        Path data = folder.resolve("first");
+        try (CloudInstance instance = new CloudInstance(folder.resolve("instance"), localStack.endpoint());
+                Ec2Client ec2 = ec2(localStack);
+                S3Client s3 = S3Client.builder().endpointOverride(localStack.endpoint()).region(Region.US_EAST_1)
+                        .credentialsProvider(
+                                StaticCredentialsProvider.create(AwsBasicCredentials.create("test", "test")))
+                        .forcePathStyle(true).build()) {
+            s3.createBucket(request -> request.bucket("rescue"));
+            String target = "--type s3 --bucket rescue --endpoint " + instance.cloud() + " --credentials "
+                    + Files.writeString(folder.resolve("aws-key"),
+                            "[default]\naws_access_key_id = test\naws_secret_access_key = test\n");
+            try (ApplianceProcess first = ApplianceProcess.start(Launch.on(data));
+                    Bucket here = new Bucket(first.s3(), ApplianceCredentials.of(data), "raw-1")) {
+                here.create();
+                here.put("before", BODY);
+                CommandLine.of(data).done("target add cold --encryption off " + target);
+                CommandLine.of(data).done("backup create --to cold");
+            }
+            Site site = new Site(install(), data, instance.cloud());
+
+            CompletableFuture<Said> launch = CompletableFuture.supplyAsync(() -> site.run("launch",
+                    ("--type t3.large --volume 50GB --from 198.51.100.7/32 --yes --restore -- --from cold " + target
+                            + " --master-key " + data.resolve("master.key")).split(" ")));
+            Path file = Files.writeString(folder.resolve("user-data"), userData(ec2, launch));
+
+            assertThat(instance.run(file.toString())).contains("spillway-launch: restored\n")
+                    .endsWith("ended with 0\n");
+            assertThat(launch.get().output()).contains("site cloud is restored");
+            try (Bucket there = new Bucket(address(ec2), ApplianceCredentials.of(data), "raw-1")) {
+                awaitObject(there, "before");
+            }
+            ec2.terminateInstances(request -> request.instanceIds(running(ec2).getFirst().instanceId()));
+            ec2.describeSecurityGroups().securityGroups().stream()
+                    .filter(group -> group.groupName().startsWith("spillway-cloud-"))
+                    .forEach(group -> ec2.deleteSecurityGroup(request -> request.groupId(group.groupId())));
         }
     }
 

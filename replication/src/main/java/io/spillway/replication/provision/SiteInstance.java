@@ -1,6 +1,8 @@
 package io.spillway.replication.provision;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -26,6 +28,7 @@ import io.spillway.cloud.api.machine.RentedMachines;
 import io.spillway.cloud.api.machine.RentedMachines.Contents;
 import io.spillway.cloud.api.machine.RentedMachines.Cost;
 import io.spillway.cloud.api.machine.RentedMachines.Machine;
+import io.spillway.cloud.api.machine.RentedMachines.RestoreOrder;
 import io.spillway.cloud.api.machine.RentedMachines.Size;
 import io.spillway.cloud.api.machine.RentedMachines.State;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -109,13 +112,26 @@ public final class SiteInstance implements AutoCloseable {
      */
     public void launch(Size size, Optional<String> from, Optional<Path> file, NamespaceName namespace, String region)
             throws CloudException, ProvisioningException, IOException, InterruptedException {
+        launch(size, from, file, namespace, region, Optional.empty());
+    }
+
+    /** Creates an instance that restores from a target, and then serves. */
+    public void launch(Size size, Optional<String> from, Optional<Path> file, RestoreOrder restore)
+            throws CloudException, ProvisioningException, IOException, InterruptedException {
+        launch(size, from, file, NamespaceName.DEFAULT, "", Optional.of(restore));
+    }
+
+    private void launch(Size size, Optional<String> from, Optional<Path> file, NamespaceName namespace, String region,
+            Optional<RestoreOrder> restore)
+            throws CloudException, ProvisioningException, IOException, InterruptedException {
         String clients = from.isPresent() ? from.get() : machines.clients();
         Path scratch = Files.createTempDirectory("spillway-launch-");
         Path packed = scratch.resolve("spillway.tar.gz");
         try {
             Path archive = file.isPresent() ? file.get() : SitePackage.thisBuild(packed);
             machines.launch(name, size, new Contents(archive, SitePackage.processor(archive),
-                    SitePackage.sha256(archive), invitation(), PORT, clients, namespace.value(), region), progress);
+                    SitePackage.sha256(archive), restore.isPresent() ? "" : invitation(), PORT, clients,
+                    namespace.value(), region, restore), progress);
         } finally {
             Files.deleteIfExists(packed);
             Files.delete(scratch);
@@ -140,6 +156,44 @@ public final class SiteInstance implements AutoCloseable {
             }
             progress.accept("the machine installs the package" + (last.isEmpty() ? "" : ": " + last));
             TimeUnit.SECONDS.sleep(POLL_SECONDS);
+        }
+    }
+
+    /** Waits until the instance has restored, removes the keys that were sent to it, and returns its endpoint. */
+    public String awaitRestore() throws CloudException, ProvisioningException, InterruptedException {
+        Machine machine = awaitRunning();
+        if (!machine.invitation().isEmpty()) {
+            throw new ProvisioningException("the machine of site " + name + " was launched as a secondary; promote it,"
+                    + " or restore under another name");
+        }
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        String last = last(machines, machine);
+        while (!last.equals("restored") && !listens(machine)) {
+            if (last.startsWith("failed: ")) {
+                cleanUp();
+                throw new ProvisioningException("the restore " + last + "\nTerminate the instance " + machine.id()
+                        + ", then launch it again");
+            }
+            if (System.nanoTime() - end > 0) {
+                throw new ProvisioningException("the instance " + machine.id() + " does not serve yet; run this command"
+                        + " again to go on waiting, which also removes the keys that were sent to it");
+            }
+            progress.accept("the machine installs the package and restores" + (last.isEmpty() ? "" : ": " + last));
+            TimeUnit.SECONDS.sleep(POLL_SECONDS);
+            last = last(machines, machine);
+        }
+        cleanUp();
+        return endpoint(machine);
+    }
+
+    /** The console lags by minutes, and the port opens only after the restore. */
+    private static boolean listens(Machine machine) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(machine.address().orElseThrow(), PORT),
+                    (int) TimeUnit.SECONDS.toMillis(POLL_SECONDS));
+            return true;
+        } catch (IOException _) {
+            return false;
         }
     }
 

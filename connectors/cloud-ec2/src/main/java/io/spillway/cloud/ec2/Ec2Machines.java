@@ -13,13 +13,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.machine.RentedMachines;
 import io.spillway.cloud.api.network.Route;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.BlockDeviceMapping;
@@ -36,8 +34,6 @@ import software.amazon.awssdk.services.ec2.model.Tag;
 import software.amazon.awssdk.services.ec2.model.TagSpecification;
 import software.amazon.awssdk.services.ec2.model.VolumeType;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.S3Object;
-import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
 import static io.spillway.cloud.ec2.Ec2Calls.RETRY_AFTER;
 import static io.spillway.cloud.ec2.Ec2Calls.call;
@@ -53,8 +49,6 @@ final class Ec2Machines implements RentedMachines {
     private static final String OWNER = "spillway:owner";
     /** What marks our own rule in a security group; an operator may add others. */
     private static final String FIRST_SITE = "the first site";
-    /** By which the machine fetches its package. It does so in its first minutes. */
-    private static final Duration FETCHED_WITHIN = Duration.ofHours(1);
     /** Tells who asks from where. */
     private static final URI OWN_ADDRESS = URI.create("https://checkip.amazonaws.com/");
     private static final Duration ANSWER = Duration.ofSeconds(10);
@@ -64,12 +58,14 @@ final class Ec2Machines implements RentedMachines {
     private final RoutedHttpClient http = new RoutedHttpClient();
     private final Ec2Client ec2;
     private final S3Client s3;
+    private final StagingBucket staging;
 
     Ec2Machines(Region region, String owner) {
         this.region = region;
         this.owner = owner;
         this.ec2 = Ec2Client.builder().region(region).httpClient(http).build();
         this.s3 = S3Client.builder().region(region).httpClient(http).build();
+        this.staging = new StagingBucket(s3, region, owner);
     }
 
     @Override
@@ -144,7 +140,11 @@ final class Ec2Machines implements RentedMachines {
         Image image = image(contents.processor());
         SecurityGroup group = group(site);
         admit(group, contents.port(), contents.clients());
-        String address = send(account(), contents, progress);
+        String account = account();
+        String address = staging.send(account, contents, progress);
+        String restore = contents.restore().isPresent()
+                ? staging.send(account, SealedOrder.of(contents.restore().get()))
+                : "";
         progress.accept("starting a machine");
         String data = """
                 #!/usr/bin/env bash
@@ -154,8 +154,8 @@ final class Ec2Machines implements RentedMachines {
                 namespace='%s'
                 namespace_region='%s'
                 port='%d'
-                %s""".formatted(address, contents.sha256(), contents.invitation(), contents.namespace(),
-                contents.region(), contents.port(),
+                %s%s""".formatted(address, contents.sha256(), contents.invitation(), contents.namespace(),
+                contents.region(), contents.port(), restore,
                 Ec2Prices.resource("first-boot.sh"));
         Instance started = eventually("starting a " + size.type(), () -> ec2.runInstances(request -> request.minCount(1)
                 .maxCount(1).imageId(image.imageId()).instanceType(size.type()).securityGroupIds(group.groupId())
@@ -254,69 +254,9 @@ final class Ec2Machines implements RentedMachines {
                 request -> request.groupId(group.groupId()).ipPermissions(wanted)));
     }
 
-    /** Puts the package into a bucket, unless it is there, and answers an address that gives it to whoever has that. */
-    private String send(String account, Contents contents, Consumer<String> progress) throws CloudException {
-        String bucket = bucket(account);
-        if (!exists(() -> s3.headBucket(request -> request.bucket(bucket).expectedBucketOwner(account)))) {
-            call("making the bucket " + bucket, () -> s3.createBucket(request -> {
-                request.bucket(bucket);
-                // The oldest region has no name here.
-                if (!region.equals(Region.US_EAST_1)) {
-                    request.createBucketConfiguration(where -> where
-                            .locationConstraint(region.id()));
-                }
-            }));
-        }
-        String key = key(contents.sha256());
-        if (!exists(() -> s3.headObject(
-                request -> request.bucket(bucket).key(key).expectedBucketOwner(account)))) {
-            progress.accept("sending the package, " + (contents.archive().toFile().length() >> 20) + " MiB");
-            call("sending the package to the bucket " + bucket, () -> s3.putObject(
-                    request -> request.bucket(bucket).key(key).expectedBucketOwner(account),
-                    RequestBody.fromFile(contents.archive())));
-        }
-        try (S3Presigner presigner = S3Presigner.builder().region(region).s3Client(s3).build()) {
-            return presigner.presignGetObject(request -> request.signatureDuration(FETCHED_WITHIN)
-                    .getObjectRequest(get -> get.bucket(bucket).key(key))).url().toString();
-        }
-    }
-
-    private String bucket(String account) {
-        return "spillway-" + account + "-" + region;
-    }
-
-    /** Appliances that share an account do not remove each other's packages. */
-    private String key(String sha256) {
-        return owner + "/" + sha256 + ".tar.gz";
-    }
-
-    private static boolean exists(Supplier<?> head) throws CloudException {
-        try {
-            return call("looking into the bucket for packages", () -> {
-                Object _ = head.get();
-                return true;
-            });
-        } catch (CloudException.NotFound _) {
-            return false;
-        }
-    }
-
     @Override
     public void clean() throws CloudException {
-        String account = account();
-        String bucket = bucket(account);
-        if (!exists(() -> s3.headBucket(request -> request.bucket(bucket).expectedBucketOwner(account)))) {
-            return;
-        }
-        List<S3Object> packages = call("looking for packages", () -> s3
-                .listObjectsV2(request -> request.bucket(bucket).prefix(owner + "/")).contents());
-        for (S3Object sent : packages) {
-            call("removing the package", () -> s3.deleteObject(request -> request.bucket(bucket).key(sent.key())));
-        }
-        if (call("looking for packages", () -> s3.listObjectsV2(request -> request.bucket(bucket).maxKeys(1))
-                .contents().isEmpty())) {
-            call("removing the bucket " + bucket, () -> s3.deleteBucket(request -> request.bucket(bucket)));
-        }
+        staging.clean(account());
     }
 
     @Override

@@ -1,4 +1,4 @@
-# Makes a new machine a site that follows. cloud-init runs this as root, once, at the first start; `spillway site launch`
+# Makes a new machine a site that follows, or restores it from a target. cloud-init runs this as root, once, at the first start; `spillway site launch`
 # has written its settings above. What it says is in the console's log of the instance.
 set -euo pipefail
 say() { echo "spillway-launch: $*"; }
@@ -26,9 +26,45 @@ cat >/etc/spillway/spillway.yaml <<CONFIGURATION
 data: /var/lib/spillway
 s3.address: 0.0.0.0:$port
 CONFIGURATION
+
+if [ -n "${restore:-}" ]; then
+    say "restoring"
+    # In memory, so that the recovery key never reaches the disk.
+    secrets=$(mktemp -d /dev/shm/spillway.XXXXXX)
+    trap 'rm -rf "$secrets"' EXIT
+    curl --fail --silent --show-error --retry 8 --retry-connrefused --max-time 300 --output "$secrets/sealed" "$restore"
+    openssl enc -d -aes-256-ctr -K "$restore_key" -iv 00000000000000000000000000000000 -in "$secrets/sealed" -out "$secrets/order"
+    if ! echo "$restore_sha256  $secrets/order" | sha256sum --check --status; then
+        say "failed: the keys are not those that were sent; nothing was restored"
+        exit 1
+    fi
+    arguments=()
+    # shellcheck source=/dev/null
+    . "$secrets/order"
+    chown -R spillway: "$secrets"
+    chmod -R go= "$secrets"
+    install -d -m 700 -o spillway -g spillway /var/lib/spillway
+    report=/var/log/spillway-restore.log
+    install -m 600 /dev/null "$report"
+    cd /
+    code=0
+    runuser -u spillway -- "$home/spillway" backup restore --config /etc/spillway/spillway.yaml --yes "${arguments[@]}" \
+        >"$report" 2>&1 || code=$?
+    # With 4, the report names what is missing, and the rest is served.
+    if [ "$code" != 0 ] && [ "$code" != 4 ]; then
+        say "failed: $(tail -n 5 "$report" | tr '\n' ' ')"
+        exit 1
+    fi
+fi
+
 install -m 644 "$home/spillway.service" /etc/systemd/system/
 systemctl daemon-reload
 systemctl enable --now spillway.service
+
+if [ -n "${restore:-}" ]; then
+    say "restored"
+    exit 0
+fi
 
 invite() {
     if [ "$namespace" != default ]; then

@@ -48,7 +48,7 @@ final class EventualConsistencyTest {
         properties.forEach(System::setProperty);
         try (RentedMachines machines = new Ec2Cloud().machines(Optional.of("eusc-de-east-1"), "owner")) {
             Contents contents = new Contents(Files.writeString(folder.resolve("package"), "x"), "x86_64", "c0ffee",
-                    "come", 9320, "198.51.100.7/32", "default", "");
+                    "come", 9320, "198.51.100.7/32", "default", "", Optional.empty());
 
             assertThat(machines.launch("cloud", new Size("t3.large", 50), contents, _ -> {}).id()).isEqualTo("i-1");
 

@@ -1,6 +1,7 @@
 package io.spillway.cloud.api.machine;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Consumer;
@@ -46,16 +47,31 @@ public interface RentedMachines extends AutoCloseable {
      * @param archive the appliance's package
      * @param processor that the package is for: x86_64 or arm64
      * @param sha256 of the package, in hexadecimal digits
-     * @param invitation by which the appliance there will know its first site
+     * @param invitation by which the appliance there will know its first site; empty if it restores
      * @param namespace that the sites pair for; the instance creates it with this S3 {@code region}, unless it is {@code default}
      * @param port of S3 there
      * @param clients from where that port can be reached: an address and its prefix, such as 203.0.113.7/32
+     * @param restore present if the machine restores from a target instead of following a site
      */
     record Contents(Path archive, String processor, String sha256, String invitation, int port, String clients,
-            String namespace, String region) {
+            String namespace, String region, Optional<RestoreOrder> restore) {
         @Override
         public String toString() {
             return "package " + sha256;
+        }
+    }
+
+    /**
+     * The arguments of {@code spillway backup restore} on a new machine. They are secret, and reach it by an address that expires.
+     *
+     * @param files the options that name a file, with its contents
+     */
+    record RestoreOrder(List<String> arguments, List<FileOption> files) {
+        public record FileOption(String option, String base64) {}
+
+        @Override
+        public String toString() {
+            return "a restore";
         }
     }
 
@@ -95,7 +111,7 @@ public interface RentedMachines extends AutoCloseable {
     /** Lets these clients, and no longer those that were named before, reach the machine's port of S3. */
     void admit(String site, int port, String clients) throws CloudException;
 
-    /** Removes the package, which a machine needs only once. */
+    /** Removes the package and the order of a restore, which a machine needs only once. */
     void clean() throws CloudException;
 
     void start(Machine machine) throws CloudException;

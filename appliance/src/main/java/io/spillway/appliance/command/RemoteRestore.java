@@ -1,0 +1,66 @@
+package io.spillway.appliance.command;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.cloud.api.machine.RentedMachines.RestoreOrder;
+import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.tiering.TierException;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** A restore that a rented machine is to run, checked here before anything is paid for. */
+record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
+    private static final Set<String> FILES = Set.of("--credentials", "--recovery-key", "--former-recovery-key",
+            "--master-key", "--ca");
+    /** The other options describe this machine, or leave nothing to serve. */
+    private static final Set<String> PASSED = Set.of("--from", "--type", "--bucket", "--prefix", "--endpoint",
+            "--region", "--proxy", "--class", "--encryption", "--compression", "--pack-size", "--pack-objects",
+            "--layout", "--without-recovery-key", "--trust-plain-backups", "--read-only", "--as-of");
+
+    /** @param words the arguments of {@code backup restore} */
+    static RemoteRestore of(List<String> words)
+            throws RefusedException, CredentialsException, TierException, IOException {
+        var command = new RestoreCommand();
+        ParseResult parsed = new CommandLine(command).parseArgs(words.toArray(String[]::new));
+        RestoreOrder order = order(parsed);
+        return new RemoteRestore(command.check(), parsed.hasMatchedOption("--read-only"), order);
+    }
+
+    static RestoreOrder order(ParseResult parsed) throws RefusedException {
+        List<String> arguments = new ArrayList<>();
+        List<RestoreOrder.FileOption> files = new ArrayList<>();
+        for (OptionSpec option : parsed.matchedOptionsSet()) {
+            String name = option.longestName();
+            if (!FILES.contains(name) && !PASSED.contains(name)) {
+                throw new RefusedException(name + " has no meaning on a launched instance; leave it out. Describe an"
+                        + " s3 or b2 target, with --credentials FILE");
+            }
+            for (String value : option.stringValues()) {
+                if (FILES.contains(name) && !(name.equals("--ca") && value.equals("none"))) {
+                    files.add(new RestoreOrder.FileOption(name, read(name, Path.of(value))));
+                } else {
+                    arguments.add(option.arity().max() == 0 ? name : name + "=" + value);
+                }
+            }
+        }
+        return new RestoreOrder(arguments, files);
+    }
+
+    private static String read(String option, Path file) throws RefusedException {
+        try {
+            return Base64.getEncoder().encodeToString(Files.readAllBytes(file));
+        } catch (IOException _) {
+            // The value may be the key itself, which is not to be repeated.
+            throw new RefusedException("what " + option + " names is no readable file");
+        }
+    }
+}

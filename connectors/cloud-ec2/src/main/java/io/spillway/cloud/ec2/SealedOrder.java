@@ -1,0 +1,56 @@
+package io.spillway.cloud.ec2;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import javax.crypto.Cipher;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+import io.spillway.cloud.api.machine.RentedMachines.RestoreOrder;
+import software.amazon.awssdk.core.sync.RequestBody;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The arguments and key files of a restore, as an encrypted script for first-boot.sh. It waits in the bucket, and its key stands in
+ * the user data: neither opens anything once the other is gone.
+ *
+ * @param key in hexadecimal digits; used once, so the counter may begin at zero
+ * @param sha256 of the script
+ */
+record SealedOrder(String key, String sha256, RequestBody body) {
+    static SealedOrder of(RestoreOrder order) {
+        byte[] script = script(order).getBytes(UTF_8);
+        byte[] key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        try {
+            Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
+            cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new IvParameterSpec(new byte[16]));
+            return new SealedOrder(HexFormat.of().formatHex(key),
+                    HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(script)),
+                    RequestBody.fromBytes(cipher.doFinal(script)));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has AES and SHA-256", e);
+        }
+    }
+
+    private static String script(RestoreOrder order) {
+        StringBuilder script = new StringBuilder();
+        order.arguments().forEach(word -> script.append("arguments+=('" + word.replace("'", "'\\''") + "')\n"));
+        for (int i = 0; i < order.files().size(); i++) {
+            RestoreOrder.FileOption file = order.files().get(i);
+            script.append("""
+                    echo '%s' | base64 -d >"$secrets/%d"
+                    arguments+=('%s' "$secrets/%2$d")
+                    """.formatted(file.base64(), i, file.option()));
+        }
+        return script.toString();
+    }
+
+    @Override
+    public String toString() {
+        return "the order of a restore";
+    }
+}

@@ -1,0 +1,102 @@
+package io.spillway.cloud.ec2;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.machine.RentedMachines.Contents;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.presigner.S3Presigner;
+
+import static io.spillway.cloud.ec2.Ec2Calls.call;
+
+/** The bucket in which a package, and the order of a restore, wait for a new machine. */
+record StagingBucket(S3Client s3, Region region, String owner) {
+    /** By which the machine fetches its package. It does so in its first minutes. */
+    private static final Duration FETCHED_WITHIN = Duration.ofHours(1);
+
+    /** Puts the package into a bucket, unless it is there, and answers an address that gives it to whoever has that. */
+    String send(String account, Contents contents, Consumer<String> progress) throws CloudException {
+        String bucket = bucket(account);
+        if (!exists(() -> s3.headBucket(request -> request.bucket(bucket).expectedBucketOwner(account)))) {
+            call("making the bucket " + bucket, () -> s3.createBucket(request -> {
+                request.bucket(bucket);
+                // The oldest region has no name here.
+                if (!region.equals(Region.US_EAST_1)) {
+                    request.createBucketConfiguration(where -> where
+                            .locationConstraint(region.id()));
+                }
+            }));
+        }
+        String key = key(contents.sha256());
+        if (!exists(() -> s3.headObject(
+                request -> request.bucket(bucket).key(key).expectedBucketOwner(account)))) {
+            progress.accept("sending the package, " + (contents.archive().toFile().length() >> 20) + " MiB");
+            call("sending the package to the bucket " + bucket, () -> s3.putObject(
+                    request -> request.bucket(bucket).key(key).expectedBucketOwner(account),
+                    RequestBody.fromFile(contents.archive())));
+        }
+        return presigned(bucket, key);
+    }
+
+    /** Puts an order beside the package, and answers the settings by which the machine opens it. */
+    String send(String account, SealedOrder order) throws CloudException {
+        String bucket = bucket(account);
+        String key = owner + "/" + order.sha256() + ".restore";
+        call("sending the keys to the bucket " + bucket, () -> s3
+                .putObject(request -> request.bucket(bucket).key(key).expectedBucketOwner(account), order.body()));
+        return """
+                restore='%s'
+                restore_key='%s'
+                restore_sha256='%s'
+                """.formatted(presigned(bucket, key), order.key(), order.sha256());
+    }
+
+    private String presigned(String bucket, String key) {
+        try (S3Presigner presigner = S3Presigner.builder().region(region).s3Client(s3).build()) {
+            return presigner.presignGetObject(request -> request.signatureDuration(FETCHED_WITHIN)
+                    .getObjectRequest(get -> get.bucket(bucket).key(key))).url().toString();
+        }
+    }
+
+    private String bucket(String account) {
+        return "spillway-" + account + "-" + region;
+    }
+
+    /** Appliances that share an account do not remove each other's packages. */
+    private String key(String sha256) {
+        return owner + "/" + sha256 + ".tar.gz";
+    }
+
+    private static boolean exists(Supplier<?> head) throws CloudException {
+        try {
+            return call("looking into the bucket for packages", () -> {
+                Object _ = head.get();
+                return true;
+            });
+        } catch (CloudException.NotFound _) {
+            return false;
+        }
+    }
+
+    void clean(String account) throws CloudException {
+        String bucket = bucket(account);
+        if (!exists(() -> s3.headBucket(request -> request.bucket(bucket).expectedBucketOwner(account)))) {
+            return;
+        }
+        List<S3Object> packages = call("looking for packages", () -> s3
+                .listObjectsV2(request -> request.bucket(bucket).prefix(owner + "/")).contents());
+        for (S3Object sent : packages) {
+            call("removing the package", () -> s3.deleteObject(request -> request.bucket(bucket).key(sent.key())));
+        }
+        if (call("looking for packages", () -> s3.listObjectsV2(request -> request.bucket(bucket).maxKeys(1))
+                .contents().isEmpty())) {
+            call("removing the bucket " + bucket, () -> s3.deleteBucket(request -> request.bucket(bucket)));
+        }
+    }
+}
