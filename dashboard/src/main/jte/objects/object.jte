@@ -37,6 +37,9 @@
 @if(object.placement().archived() != null)
 <div><dt>Archived</dt><dd>${Words.timed(object.placement().archived())}</dd></div>
 @endif
+@if(object.history().outlook() != null && object.history().outlook().protectedBy() != null)
+<div><dt>Protected by</dt><dd><a href="/protection">target ${object.history().outlook().protectedBy()}</a></dd></div>
+@endif
 @if(object.history().outlook() != null && object.history().outlook().replicate() != null)
 <div><dt>Also at</dt><dd><a href="/sites">site ${object.history().outlook().replicate()}</a></dd></div>
 @endif

@@ -99,12 +99,13 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
      * What the policy that governs the bucket says. The site {@code replicate} gets the object too, if it is there. {@code nextAt} is past if the object is due
      * already, and {@code there} is true if its bytes are where the rule wants them, or it has the storage policy that the rule wants. Where moves of the policy wait,
      * {@code waitsFor} says why, and {@code waitsUntil} for how long; it is null if somebody has to do something.
+     * The target {@code protectedBy} gets a copy of every write.
      */
     @Serdeable
     public record Outlook(String policy, long version, @Nullable String replicate, @Nullable String ruleNow,
             @Nullable String nextRule,
             @Nullable Instant nextAt, @Nullable String nextAction, boolean there, @Nullable Instant waitsUntil,
-            @Nullable String waitsFor, List<Reason> reasons) {
+            @Nullable String waitsFor, List<Reason> reasons, @Nullable String protectedBy) {
         /** Whether the next rule is about how the bytes are kept here, and not about where they go. */
         public boolean changesStoragePolicy() {
             return nextAction != null && nextAction.startsWith("store ");

@@ -116,7 +116,8 @@ public class HistoryController {
                 prospect.next().map(due -> due.then().toString()).orElse(null), prospect.there(),
                 prospect.waits().flatMap(Waits::until).orElse(null), prospect.waits().map(Waits::reason).orElse(null),
                 prospect.reasons().stream().map(reason -> new HistoryAnswer.Reason(reason.rule().name(),
-                        reason.rule().then().toString(), reason.condition().render())).toList());
+                        reason.rule().then().toString(), reason.condition().render())).toList(),
+                prospect.policy().policy().protect().target().orElse(null));
     }
 
     /** In whole milliseconds, not before the due one; what was always due is due since 1970 to those who read times. */

@@ -27,7 +27,7 @@ import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.Confirmation;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
-import io.spillway.cli.common.InstantConverter;
+import io.spillway.cli.common.MomentConverter;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cluster.api.account.CredentialsException;
@@ -103,7 +103,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(names = "--read-only", description = "Make an appliance that only reads: it takes nothing over, refuses writes, runs no policies or jobs, and has only a new root key.")
     private boolean readOnly;
 
-    @Option(names = "--as-of", paramLabel = "TIME", converter = InstantConverter.class, description = "With --read-only: take each bucket's last backup up to this time, such as 2027-01-05T09:00:00Z (default: the newest).")
+    @Option(names = "--as-of", paramLabel = "TIME", converter = MomentConverter.class, description = "With --read-only: take each bucket's last backup up to this time, "
+            + MomentConverter.FORMS + " (default: the newest).")
     private Optional<Instant> asOf = Optional.empty();
 
     @Spec
@@ -192,7 +193,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 rebuilt.containers().stream()
                         .map(container -> new RestoreAnswer.Bucket(container.name().value(),
                                 container.account().value(), container.objects(), container.bytes(), container.target(),
-                                container.asOf()))
+                                container.asOf(),
+                                container.protection().flatMap(Rebuilt.Protected::recoveryPoint).orElse(null)))
                         .toList(),
                 rebuilt.totals().objects(), rebuilt.totals().bytes(), rebuilt.totals().lost(),
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,
@@ -245,9 +247,10 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             List<String> fencedTargets,
             List<String> notes, @Nullable Instant safeUntil) {
 
-        /** A bucket that is there again, as of its backup in {@code target}. */
+        /** A bucket that is there again, as of its backup in {@code target}. A protected one has all writes before {@code recoveryPoint}. */
         @Serdeable
-        record Bucket(String name, String account, long objects, long bytes, String target, Instant asOf) {}
+        record Bucket(String name, String account, long objects, long bytes, String target, Instant asOf,
+                @Nullable Instant recoveryPoint) {}
     }
 
     static TargetRequest describe(String name, TargetOptions target) throws CredentialsException {

@@ -1,5 +1,6 @@
 package io.spillway.appliance.command;
 
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -106,6 +107,18 @@ final class RestoreProblems {
                 .map(Finding.Inherited.class::cast);
     }
 
+    private static String protection(Rebuilt.Container bucket, Rebuilt.Protected how) {
+        return "bucket " + bucket.name()
+                + how.recoveryPoint()
+                        .map(point -> " has every write before " + point.truncatedTo(ChronoUnit.SECONDS)
+                                + ", except held ones")
+                        .orElse(" had no recovery point, because its first copy had not ended")
+                + (how.fellBack() == 0
+                        ? ""
+                        : "; in " + Plural.count(how.fellBack(), "key")
+                                + ", a later write had not reached the target, and the earlier content is back");
+    }
+
     /** What is worth knowing, and no loss. */
     static List<String> notes(NodeRestore.Restored restored) {
         RestoreReport report = restored.report();
@@ -120,6 +133,8 @@ final class RestoreProblems {
         report.reach().plainSettings()
                 .ifPresent(target -> notes.add("the newest settings come from the unencrypted target " + target
                         + " and are not authenticated; if others can write there, review accounts, targets and policies"));
+        report.rebuilt().containers()
+                .forEach(bucket -> bucket.protection().map(how -> protection(bucket, how)).ifPresent(notes::add));
         restored.view().ifPresent(view -> notes.add(view.notice()));
         if (restored.paired()) {
             notes.add("the other site may be newer, so this one refuses writes until: spillway site remove");

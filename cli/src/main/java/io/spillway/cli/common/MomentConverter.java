@@ -3,6 +3,7 @@ package io.spillway.cli.common;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
@@ -27,6 +28,9 @@ public final class MomentConverter implements ITypeConverter<Instant> {
             return Instant.now().minus(ago.get()).truncatedTo(ChronoUnit.MILLIS);
         }
         try {
+            if (written.length() == "2026-12-24".length()) {
+                return LocalDate.parse(written).atStartOfDay(ZoneId.systemDefault()).toInstant();
+            }
             TemporalAccessor time = DateTimeFormatter.ISO_DATE_TIME.parseBest(written.replaceFirst(" ", "T"),
                     OffsetDateTime::from, LocalDateTime::from);
             return (time instanceof LocalDateTime local

@@ -191,6 +191,10 @@ public final class ExplainCommand extends ClientCommand {
         text.append(line("also at", outlook.replicate() == null
                 ? null
                 : "site " + outlook.replicate() + "; spillway site status tells how far it is"));
+        text.append(line("protected by",
+                outlook.protectedBy() == null
+                        ? null
+                        : "target " + outlook.protectedBy() + "; spillway bucket protection tells how far it is"));
         text.append(line("what next", next(outlook)));
         text.append(line("waits until",
                 outlook.waitsUntil() == null ? null : outlook.waitsUntil() + ": " + outlook.waitsFor()));

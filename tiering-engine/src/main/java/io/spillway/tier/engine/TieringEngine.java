@@ -97,7 +97,8 @@ public final class TieringEngine implements AutoCloseable {
         this.protector = new Protector(new ProtectionPorts(rows.history(), rows.queue(), rows.candidates(),
                 ports.led().candidates(), rows.transitions(), rows.backups(), rows.texts(), rows.levels(),
                 ports.store().chunks(), ports.targets(), ports.policies(), ports.node().turn(), parts.journal(),
-                parts.backups(), parts.breaker(), parts.alarms(), tools.clock(), wake::release), transitions::start);
+                parts.backups(), parts.locks(), parts.breaker(), parts.alarms(), tools.clock(), wake::release),
+                transitions::start);
         this.runs = new GroupRuns(ports, parts, engines::releasedElsewhere, wake::release, () -> closed);
     }
 

@@ -180,8 +180,7 @@ public final class ProtectedBucket {
                 copy(target);
             }
             try {
-                backUp(target);
-                failure = Optional.empty();
+                failure = backUp(target);
             } catch (CloudException e) {
                 ports.breaker().failed(target, e);
                 failure = Optional.of(String.valueOf(e.getMessage()));
@@ -297,7 +296,8 @@ public final class ProtectedBucket {
                 .anyMatch(backup -> backup.complete() && backup.object().fingerprint().equals(target.fingerprint()));
     }
 
-    private void backUp(Target target) throws ObjectStoreException, CloudException, IOException {
+    /** Returns why no recovery point was published. */
+    private Optional<String> backUp(Target target) throws ObjectStoreException, CloudException, IOException {
         Instant time = ports.clock().instant();
         Progress before = progress();
         if (before.recoveryPoint().isEmpty()) {
@@ -307,7 +307,14 @@ public final class ProtectedBucket {
             var _ = ports.backups().renew(ref(), target);
             ports.breaker().answered(target);
         }
+        try {
+            ports.locks().lockRound(ref());
+        } catch (CloudException.AccessDenied | CloudException.Refused e) {
+            // The target still takes copies, so it is not paused.
+            return Optional.of("its copies cannot be locked: " + e.getMessage());
+        }
         queue.publish(ref(), before, time);
+        return Optional.empty();
     }
 
     /** Lets versions that were set aside leave the volumes. A move to the target that has them uploads nothing. */

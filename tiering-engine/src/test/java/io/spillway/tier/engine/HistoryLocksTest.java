@@ -144,6 +144,21 @@ class HistoryLocksTest extends EngineScenario {
     }
 
     @Test
+    void noRecoveryPointIsPublishedBeforeItsLocksAreSet() throws Exception {
+        permitted = false;
+        node.put("a", bytes(1, 100));
+        var _ = node.inForce(LOCKING);
+        node.engine().protector().roundNow();
+        assertThat(remoteKeys()).isNotEmpty();
+        assertThat(node.directory().history().state(node.bucket().ref()).progress().recoveryPoint()).isEmpty();
+
+        permitted = true;
+        node.engine().protector().roundNow();
+        assertThat(node.directory().history().state(node.bucket().ref()).progress().recoveryPoint()).isPresent();
+        assertThat(locks).containsKeys(remoteKeys().toArray(String[]::new)).containsKey(newestBackup());
+    }
+
+    @Test
     void aRefusalFailsTheRoundAndRaisesAnAlarmUntilTheLocksAreSet() throws Exception {
         permitted = false;
         assertThatThrownBy(() -> round("a")).isInstanceOf(CloudException.Refused.class);

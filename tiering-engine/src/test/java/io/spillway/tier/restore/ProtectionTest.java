@@ -13,6 +13,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.job.JobContract;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.node.TestNode;
@@ -39,10 +40,12 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(history().totals(bucket).waiting().versions()).isZero();
     }
 
+    private RestoreReport report;
+
     private LostNode burnAndRestore(String line) throws Exception {
         node.close();
         LostNode lost = LostNode.of(folder, clock);
-        var _ = lost.restore();
+        report = lost.restore();
         node = open();
         protect(line);
         return lost;
@@ -103,9 +106,11 @@ class ProtectionTest extends ProtectedScenario {
         collectLocal();
         assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
         assertThat(recoveryPoint().orElseThrow()).isBetween(good, good.plusSeconds(60));
+        Optional<Instant> published = recoveryPoint();
 
         assertThat(burnAndRestore(line).lost()).extracting(lost -> lost.key().value()).contains("k", "new");
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+        assertThat(report.rebuilt().containers().getFirst().protection()).contains(new Rebuilt.Protected(published, 1));
         assertThat(node.list()).as("a lost object stays listed").contains("new");
         isCurrent();
         assertThat(rollBack(good.plusSeconds(3600)).done().count(History.Action.GONE)).isOne();

@@ -257,6 +257,7 @@ public final class PolicyPlans implements AutoCloseable {
             engine.alarmBook().clear(PolicyRegistry.targetsOf(planned.change().policy()));
             engine.alarmBook().clear(PolicyRegistry.siteOf(planned.change().policy()));
             engine.lookAtBrakes();
+            protect();
             return;
         }
         PolicyVersion next = planned.change().plan().to().orElseThrow();
@@ -265,6 +266,7 @@ public final class PolicyPlans implements AutoCloseable {
         policies.register(next.policy(), planned.change().text().get());
         engine.alarmBook().clear("policy " + planned.change().policy());
         engine.lookAtBrakes();
+        protect();
         policies.lookAtEmptied(engine.alarmBook());
         policies.lookAtSite(next.policy(), engine.alarmBook());
         Optional<Timing> timing = records.timing(planned.change().policy());
@@ -289,5 +291,14 @@ public final class PolicyPlans implements AutoCloseable {
     @Override
     public void close() {
         reads.close();
+    }
+
+    /** At once, so that a delete right after the apply is in the history. */
+    private void protect() {
+        try {
+            engine.protector().reconcile();
+        } catch (ObjectStoreException _) {
+            // The policy is in force, and the engine tries again every second.
+        }
     }
 }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,7 +42,15 @@ public record Rebuilt(List<Container> containers, Totals totals, List<Finding> f
      * @param asOf when the copy was made
      */
     public record Container(ContainerRef ref, AccountName account, ContainerName name, long sequence, long objects,
-            long bytes, String target, Instant asOf) {}
+            long bytes, String target, Instant asOf, Optional<Protected> protection) {}
+
+    /**
+     * How far a protected container is complete.
+     *
+     * @param recoveryPoint empty if its first copy had not ended
+     * @param fellBack keys that have their earlier content, because their last write had not reached the target
+     */
+    public record Protected(Optional<Instant> recoveryPoint, long fellBack) {}
 
     /**
      * Counts over all containers.

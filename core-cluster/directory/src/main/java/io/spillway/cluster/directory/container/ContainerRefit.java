@@ -20,6 +20,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
@@ -115,7 +116,8 @@ public final class ContainerRefit {
     }
 
     /** What has become of it. */
-    public record Refitted(ContainerWork work, long lastChange, Usage usage, long abortedUploads) {}
+    public record Refitted(ContainerWork work, long lastChange, Usage usage, long abortedUploads,
+            Optional<Rebuilt.Protected> protection) {}
 
     /**
      * Changes a file that was {@link #check checked} and that nobody else has open, all in one transaction.
@@ -146,16 +148,18 @@ public final class ContainerRefit {
                     keepExpectedPacks(tx, made);
                     takeWaysBack(tx, made, manner);
                     IntentCommands.releaseLost(tx, manner.volumes());
-                    Rollbacks.fallBack(tx, manner.volumes());
                     yield uploads;
                 }
                 case GOES -> close(tx, manner.graces());
             };
+            Optional<Rebuilt.Protected> protection = fate == Fate.STAYS
+                    ? Rollbacks.fallBack(tx, manner.volumes(), made)
+                    : Optional.empty();
             header.counted = header.lastChange;
             header.store(file);
             ContainerWork work = ContainerFile.work(file, header, LifecycleTable.isSet(file));
             file.update("COMMIT");
-            return new Refitted(work, header.lastChange, header.usage(), aborted);
+            return new Refitted(work, header.lastChange, header.usage(), aborted, protection);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.spillway.cluster.directory.container;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.TransitionState;
@@ -134,29 +136,36 @@ final class Rollbacks {
      * After a restore, a key whose current version never reached the target returns to its last version that did. A key that had none
      * keeps the lost one, so that it is listed as lost.
      */
-    static void fallBack(Transaction restore, VolumesAtHand volumes) {
+    static Optional<Rebuilt.Protected> fallBack(Transaction restore, VolumesAtHand volumes, Instant made) {
         Transaction tx = restore.by(HistoryLog.ROLLBACK);
         ProtectionRow protection = ProtectionRow.of(tx);
         if (protection.target() == null) {
-            return;
+            return Optional.empty();
         }
+        long complete = protection.seed() != null
+                ? 0
+                : Math.min(made.toEpochMilli(), UnprotectedTable.oldest(tx.file()).orElse(Long.MAX_VALUE) - 1);
+        long fellBack = 0;
         protection.published(null, null).store(tx);
         Predicate<VersionRow> isLost = row -> row.value().placement() == Placement.LOCAL
                 && ContainerRefit.isLost(tx.file(), row.raw(), volumes);
         List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0], PAGE);
         while (!page.isEmpty()) {
             for (UnprotectedTable.Entry entry : page) {
-                entry.row(tx.file()).filter(isLost).ifPresent(lost -> {
-                    entry.store(tx, "REPLACE", Standing.LOST);
-                    if (lost.current() && entry.time() > protection.since()) {
-                        lastReadable(tx, lost.key(), protection.since(), isLost)
-                                .ifPresent(state -> rollBack(tx, state, VersionId.NULL, VOLUMES_MAY_RETURN));
-                    }
-                });
+                Optional<VersionRow> lost = entry.row(tx.file()).filter(isLost);
+                lost.ifPresent(_ -> entry.store(tx, "REPLACE", Standing.LOST));
+                Optional<KeyAsOf> earlier = lost.filter(row -> row.current() && entry.time() > protection.since())
+                        .flatMap(row -> lastReadable(tx, row.key(), protection.since(), isLost));
+                if (earlier.isPresent()) {
+                    rollBack(tx, earlier.get(), VersionId.NULL, VOLUMES_MAY_RETURN);
+                    fellBack++;
+                }
             }
             page = UnprotectedTable.page(tx.file(), Standing.WAITING, page.getLast().time(), page.getLast().version(),
                     PAGE);
         }
+        return Optional.of(new Rebuilt.Protected(
+                Optional.of(complete).filter(time -> time > 0).map(Instant::ofEpochMilli), fellBack));
     }
 
     private static Optional<KeyAsOf> lastReadable(Transaction tx, ObjectKey key, long since,

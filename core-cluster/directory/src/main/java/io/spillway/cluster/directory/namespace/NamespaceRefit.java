@@ -160,7 +160,8 @@ public final class NamespaceRefit implements AutoCloseable {
                 StateKind.FUNCTION_MODULES, StateKind.POLICIES, StateKind.WEBHOOKS, StateKind.ALERT_CHANNELS,
                 StateKind.PAIRING, StateKind.NAMESPACE_PAIRINGS, StateKind.RECALLS, StateKind.TRANSFERS,
                 StateKind.TRANSFER_FINDINGS, StateKind.TRANSFER_CREDENTIALS, StateKind.CHECKPOINTS,
-                StateKind.REQUESTED_WORK).forEach(kind -> CataloguedRows.delete(file, kind));
+                StateKind.REQUESTED_WORK, StateKind.PROTECTION, StateKind.ROLLBACKS)
+                .forEach(kind -> CataloguedRows.delete(file, kind));
     }
 
     /** Has the node take no writes, if there is another site: that one may have more than the backup. */

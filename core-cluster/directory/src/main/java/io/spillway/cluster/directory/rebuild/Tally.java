@@ -53,7 +53,7 @@ final class Tally {
         if (fate == Fate.STAYS) {
             containers.add(new Rebuilt.Container(file.ref(), file.account(), file.name(), refitted.lastChange(),
                     refitted.usage().objects() + refitted.usage().former(),
-                    refitted.usage().bytes() + refitted.usage().formerBytes(), target, made));
+                    refitted.usage().bytes() + refitted.usage().formerBytes(), target, made, refitted.protection()));
         }
     }
 

@@ -54,6 +54,7 @@ import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
 import io.spillway.cluster.directory.FileCommand.SetVersioning;
 import io.spillway.cluster.directory.FileCommand.TagContainer;
+import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectCommand.AbandonWrite;
 import io.spillway.cluster.directory.ObjectCommand.AbortUpload;
@@ -158,7 +159,36 @@ class ContainerModelTest {
             BackupIncrement.apply(merged, next);
         }
         file.copyTo(next, Long.MAX_VALUE, new InlineObjects.None());
+        assertLevel25StartsAnotherChain(file, log.getLast().position, BackupIncrement.markOf(merged));
         assertUnusedJournalStops(file, log.getLast().position, BackupIncrement.markOf(merged));
+        file.close();
+        assertThat(dump(merged)).isEqualTo(dump(next));
+    }
+
+    /** An increment on a backup of level 24 would lack the tables of level 25. */
+    private void assertLevel25StartsAnotherChain(ContainerFile earlier, LogPosition last, long mark) throws Exception {
+        Path replica = folder.resolve("raised.db");
+        Path merged = folder.resolve("raised-merged.db");
+        Path next = folder.resolve("raised-next.db");
+        earlier.logged().copyTo(replica, () -> true);
+        ContainerFile file = ContainerFile.open(replica, REF);
+        List<ContainerCommand> commands = List.of(
+                new HistoryCommand.ConfigureProtection(REF, Duration.ofDays(1), Optional.empty()),
+                new UpkeepCommand.StartJournal(REF),
+                new HistoryCommand.ConfigureProtection(REF, Duration.ofDays(2), Optional.of("cold")));
+        for (int i = 0; i < commands.size(); i++) {
+            file.apply(new LogPosition(last.term(), last.index() + 1 + i), List.of(new Operation(
+                    new OperationId("d".repeat(31) + i), Instant.ofEpochMilli(mark).plusSeconds(1 + i), commands.get(i))
+                    .at(FormatLevel.V25)));
+            assertThat(BackupIncrement.write(file, mark, next, Long.MAX_VALUE, new InlineObjects.None())).isFalse();
+            if (i == 1) {
+                file.copyTo(merged, Long.MAX_VALUE, new InlineObjects.None());
+            }
+        }
+        assertThat(BackupIncrement.write(file, BackupIncrement.markOf(merged), next, Long.MAX_VALUE,
+                new InlineObjects.None())).isTrue();
+        BackupIncrement.apply(merged, next);
+        file.copyTo(next, Long.MAX_VALUE, new InlineObjects.None());
         file.close();
         assertThat(dump(merged)).isEqualTo(dump(next));
     }
