@@ -54,6 +54,8 @@ public final class Demo implements Callable<Integer> {
 
     @Option(names = "--functions", description = "Shows functions instead: thumbnails, tags, a policy that tiers by tag, and a chargeback report.")
     private boolean functions;
+    @Option(names = "--protect", description = "Shows protection instead: scrambled and deleted files are rolled back, and a node that is destroyed under load is restored from its target.")
+    private boolean protect;
 
     @Option(names = "--exit", description = "End after the tour, with code 0 if all was as promised.")
     private boolean exit;
@@ -97,12 +99,19 @@ public final class Demo implements Callable<Integer> {
             throw new DemoException(
                     "the demos of two sites and of several nodes stand alone; leave out --cloud, or one of the two");
         }
+        if (protect && (functions || sites + nodes > 2)) {
+            throw new DemoException("--protect shows one node and its target; leave out --functions, --sites and --nodes");
+        }
         if (functions) {
             tourOfFunctions();
             return;
         }
         Path source = from.or(() -> home).map(path -> path.toAbsolutePath().normalize())
                 .orElseThrow(() -> new DemoException("no folder to take files from: name one with --from"));
+        if (protect) {
+            tourOfProtection(source);
+            return;
+        }
         if (from.isPresent() && sites == 2 && Files.isDirectory(source)) {
             try (Stream<Path> entries = Files.list(source)) {
                 if (entries.findAny().isEmpty()) {
@@ -182,6 +191,27 @@ public final class Demo implements Callable<Integer> {
                 ApplianceChild restored = tour.give();
                 narration.line("\nThe tour is over after %s: nothing tiered was lost, nothing was changed."
                         .formatted(narration.soFar()));
+                stayUp(children, folder, restored);
+            } catch (Exception e) {
+                children.awaitEndIfSignalled();
+                throw e;
+            }
+        }
+    }
+
+    private void tourOfProtection(Path source) throws Exception {
+        SourceFiles files = SourceFiles.under(source, new Limits(ProtectTour.MAX_FILES, Limits.DEFAULT.bytes(), Limits.DEFAULT.largest()));
+        if (files.files().isEmpty()) {
+            throw new DemoException("there is no file to take in under " + source + "; name another folder with --from");
+        }
+        DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
+        narration.line("""
+                files     from %s, which is only read
+                folder    %s, with the appliance's log""".formatted(source, commands.shorten(folder.path())));
+        try (Children children = Children.bound()) {
+            try (var tour = new ProtectTour(narration, commands, folder, children, startCloud(children, folder))) {
+                ApplianceChild restored = tour.give(files);
+                narration.line("\nThe tour is over after %s: nothing before the recovery point was lost.".formatted(narration.soFar()));
                 stayUp(children, folder, restored);
             } catch (Exception e) {
                 children.awaitEndIfSignalled();

@@ -100,6 +100,10 @@ record DemoFolder(Path path) {
         return path.resolve("archive.yaml");
     }
 
+    Path recoveryKey() {
+        return path.resolve("recovery-key");
+    }
+
     Path log() {
         return path.resolve("appliance.log");
     }
@@ -114,7 +118,7 @@ record DemoFolder(Path path) {
     }
 
     private List<Path> made() {
-        List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), exported(), policy(), log(),
+        List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), exported(), policy(), recoveryKey(), log(),
                 cloudLog("localstack"),
                 cloudLog("b2_simulator"),
                 cloudCredentials(), site(FIRST_SITE), siteLog(FIRST_SITE), site(SECOND_SITE), siteLog(SECOND_SITE)));

@@ -97,6 +97,22 @@ final class S3Door implements ObjectDoor, AutoCloseable {
         }
     }
 
+    void put(ObjectName name, byte[] bytes) throws DemoException {
+        try {
+            client.putObject(request -> request.bucket(name.bucket()).key(name.key()), RequestBody.fromBytes(bytes));
+        } catch (SdkException e) {
+            throw failed("PUT of " + name, e);
+        }
+    }
+
+    void delete(ObjectName name) throws DemoException {
+        try {
+            client.deleteObject(request -> request.bucket(name.bucket()).key(name.key()));
+        } catch (SdkException e) {
+            throw failed("DELETE of " + name, e);
+        }
+    }
+
     @Override
     public Map<ObjectName, Seen> list(String bucket) throws DemoException {
         Map<ObjectName, Seen> found = new HashMap<>();

@@ -101,6 +101,17 @@ class DemoIT {
         }
     }
 
+    @Test
+    @Tag("faults")
+    void scrambledFilesAreRolledBackAndADestroyedNodeKeepsItsRecoveryPoint() throws Exception {
+        try (Demo demo = Demo.start(folder, "--protect", "--exit")) {
+            assertThat(demo.end(TOUR)).as(demo.output()).isZero();
+            assertThat(demo.output()).containsSubsequence("6  deleted or renamed since", "10  overwritten since",
+                    "16 files read back: 0 lost, 0 changed", "kill -9", "16 files read back: 0 lost, 0 changed")
+                    .containsPattern("[1-9][\\d,]+ writes were acknowledged before the recovery point \\S+: 0 lost");
+        }
+    }
+
     /** An empty file has nothing to move. */
     private void tourOfAnArchive(String... options) throws Exception {
         for (String name : List.of("README.md", "empty", "small/one.txt", "large/three hundred.jpg")) {

@@ -1,0 +1,109 @@
+package io.spillway.demo;
+
+import io.spillway.demo.ObjectDoor.MissingObjectException;
+import io.spillway.demo.ObjectDoor.ObjectName;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+
+/** A client that creates and overwrites objects until the node fails, and notes when each write was acknowledged. */
+final class JournalLoad implements AutoCloseable {
+    /** Above {@link ApplianceChild#INLINE_MAX}, so that a backup of metadata does not hold the bytes. */
+    private static final int SIZE = 12 << 10;
+    private static final int WRITES_PER_KEY = 3;
+    /** How many writes make the load worth comparing. */
+    private static final int WARM_UP = 30;
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    private final String bucket;
+    /** The index is the write's number. Read only after the writer has ended. */
+    private final List<Instant> acknowledged = new ArrayList<>();
+    private Optional<Thread> writer = Optional.empty();
+    private volatile Optional<DemoException> failure = Optional.empty();
+    private volatile boolean stopped;
+
+    JournalLoad(String bucket) {
+        this.bucket = bucket;
+    }
+
+    /** The same bytes for the same number. */
+    static byte[] noise(int number) {
+        byte[] bytes = new byte[SIZE];
+        new SplittableRandom(number).nextBytes(bytes);
+        return bytes;
+    }
+
+    /** Returns a moment before which some writes were acknowledged. */
+    Instant start(S3Door s3) throws DemoException {
+        while (acknowledged.size() < WARM_UP) {
+            write(s3);
+        }
+        writer = Optional.of(Thread.ofVirtual().start(() -> {
+            try {
+                while (!stopped) {
+                    write(s3);
+                    LockSupport.parkNanos(PAUSE.toNanos());
+                }
+            } catch (DemoException e) {
+                failure = Optional.of(e);
+            }
+        }));
+        return Instant.now();
+    }
+
+    private void write(S3Door s3) throws DemoException {
+        s3.put(name(acknowledged.size()), noise(acknowledged.size()));
+        acknowledged.add(Instant.now());
+    }
+
+    private ObjectName name(int write) {
+        return new ObjectName(bucket, "load/%05d".formatted(write / WRITES_PER_KEY));
+    }
+
+    void requireRunning() throws DemoException {
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    /** Each key must hold its last write that was acknowledged before the point, or a later acknowledged one. */
+    String verify(ObjectDoor door, Instant point) throws DemoException, IOException {
+        int before = (int) acknowledged.stream().takeWhile(point::isAfter).count();
+        for (int first = 0; first < before; first += WRITES_PER_KEY) {
+            int end = first + WRITES_PER_KEY;
+            List<Fingerprint> allowed = new ArrayList<>();
+            for (int write = Math.min(end, before) - 1; write < Math.min(end, acknowledged.size()); write++) {
+                allowed.add(Fingerprint.of(new ByteArrayInputStream(noise(write)), SIZE));
+            }
+            try {
+                if (!allowed.contains(door.readWhole(name(first), SIZE))) {
+                    throw new DemoException(name(first) + " lacks a write from before the recovery point " + point);
+                }
+            } catch (MissingObjectException e) {
+                throw new DemoException(name(first) + " was written before the recovery point " + point + ", and is missing", e);
+            }
+        }
+        return ("%,d writes were acknowledged before the recovery point %s: 0 lost\n"
+                + "%,d came in the %.1f s after it, and were not promised").formatted(before, point, acknowledged.size() - before,
+                        Math.max(0, Duration.between(point, acknowledged.getLast()).toMillis()) / 1000.0);
+    }
+
+    @Override
+    public void close() throws DemoException {
+        stopped = true;
+        try {
+            if (writer.isPresent()) {
+                writer.get().join();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new DemoException("the demo was interrupted", e);
+        }
+    }
+}
