@@ -96,3 +96,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: ticket, instance: a, target: cold }
             exp_annotations: { summary: 50% of the requests to target cold fail }
+  - name: one recovery point stands still
+    interval: 1m
+    input_series:
+      - { series: 'spillway_protection_recovery_point_age_seconds{instance="a",bucket="photos"}', values: '0+60x60' }
+      - { series: 'spillway_protection_recovery_point_age_seconds{instance="a",bucket="logs"}', values: '70x60' }
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: SpillwayRecoveryPointOld
+        exp_alerts:
+          - exp_labels: { severity: page, instance: a, bucket: photos }
+            exp_annotations: { summary: Losing a would lose more than 15 minutes of writes to bucket photos }

@@ -94,6 +94,13 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: The last metadata backup of {{ $labels.instance }} in target {{ $labels.target }} is {{ $value | humanizeDuration }} old
+      - alert: SpillwayRecoveryPointOld
+        # Raise the limit if a policy's "every" is longer than five minutes.
+        expr: spillway_protection_recovery_point_age_seconds > 900
+        for: 10m
+        labels: { severity: page }
+        annotations:
+          summary: Losing {{ $labels.instance }} would lose more than 15 minutes of writes to bucket {{ $labels.bucket }}
       - alert: SpillwayCertificateEnds
         expr: spillway_certificate_left_seconds < 14 * 86400
         for: 1h

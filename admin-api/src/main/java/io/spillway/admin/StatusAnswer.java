@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.cluster.api.text.Plural;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param recalledToday objects that came back
  * @param redundancy null on a single volume, while no object has chunk files, and until repair has counted
  * @param namespace whose accounts, objects and targets are shown; null while the cluster has only the default one
+ * @param protection null until the buckets have first been checked, and if the leader runs format 24 or earlier
  */
 @Serdeable
 public record StatusAnswer(String version, String cluster, String node, String s3, @Nullable String swift,
@@ -24,7 +26,25 @@ public record StatusAnswer(String version, String cluster, String node, String s
         String defaultStoragePolicy, long bytesHere, List<Volume> volumes, List<Account> accounts,
         @Nullable Instant counted, List<Target> targets, long recalling, long recalledToday,
         @Nullable RedundancyAnswer redundancy,
-        List<Warning> alarms, List<Paused> paused, @Nullable String namespace) {
+        List<Warning> alarms, List<Paused> paused, @Nullable String namespace, @Nullable Protection protection) {
+    /**
+     * What the loss of this site would cost.
+     *
+     * @param buckets those with a history or a target, the most exposed first
+     * @param more how many of them are left out
+     * @param unprotected how many buckets no target protects
+     */
+    @Serdeable
+    public record Protection(Instant checked, List<ProtectionAnswer> buckets, long more, long unprotected) {
+        /** The sentence on the buckets that no target protects; empty if there are none. */
+        public String exposed() {
+            return unprotected == 0
+                    ? ""
+                    : Plural.count(unprotected, "bucket") + (unprotected == 1 ? " is" : " are")
+                            + " not protected, and would lose all that is not tiered or replicated.";
+        }
+    }
+
     /**
      * An alarm. The last five fields get defaults if the leader runs format 24 or earlier.
      *

@@ -20,6 +20,7 @@ import io.spillway.admin.StatusAnswer.Volume;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.appliance.protect.ProtectionSurvey;
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.name.Namespace;
 import io.spillway.cluster.api.name.Namespaces;
@@ -55,10 +56,12 @@ public class StatusController {
     private final Clock clock;
     private final PolicyRegistry policies;
     private final Namespaces namespaces;
+    private final ProtectionSurvey protection;
 
     StatusController(ClusterView view, Facts facts, TieringEngine engine, TargetAdministration targets,
             MeteredTransitions moves, TierStatistics census, BackupScheduler backups, AccountKeys keys,
-            PolicyRegistry policies, Optional<Namespaces> namespaces, Clock clock) {
+            PolicyRegistry policies, Optional<Namespaces> namespaces, ProtectionSurvey protection, Clock clock) {
+        this.protection = protection;
         this.namespaces = namespaces.orElse(Namespaces.NONE);
         this.clock = clock;
         this.policies = policies;
@@ -114,7 +117,9 @@ public class StatusController {
                         .toList(),
                 policies.paused().stream().map(paused -> new StatusAnswer.Paused(paused.what(), paused.since()))
                         .toList(),
-                namespaces.all().isEmpty() ? null : RequestNamespace.current().value());
+                namespaces.all().isEmpty() ? null : RequestNamespace.current().value(),
+                protection.latest().map(survey -> survey.status(RequestNamespace.current(),
+                        accounts.stream().mapToLong(AccountUsage::containers).sum())).orElse(null));
     }
 
     private static StatusAnswer.Warning warning(AlarmNotice notice) {

@@ -37,7 +37,7 @@ import io.spillway.gateway.s3.operation.S3Operation;
 
 /**
  * All metrics of the appliance, each under a name that begins with {@code spillway_}. Labels take values from short lists
- * only (operations, statuses, volumes, targets): never a bucket, a key or an address.
+ * only (operations, statuses, volumes, targets): never a key or an address, and a bucket only in {@link ProtectionMetrics}.
  */
 public final class Metrics implements RequestObserver, AutoCloseable {
     private static final String PREFIX = "spillway.";

@@ -26,6 +26,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
+import io.spillway.appliance.protect.ProtectionReport;
 import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.MeteredCloudStore.CloudUsage;
 import io.spillway.cluster.api.account.AccountUsage;
@@ -96,7 +97,7 @@ public final class StateMetrics {
             Supplier<Map<List<String>, Integer>> jobCounts, Map<String, Path> certificates,
             Path directory,
             Supplier<Map<String, Long>> droppedLines, Function<NamespaceName, Optional<ReplicationLag>> site,
-            Namespaces namespaces, FormatLevels levels,
+            Supplier<List<ProtectionReport.Row>> protection, Namespaces namespaces, FormatLevels levels,
             Clock clock) {}
 
     StateMetrics(MeterRegistry registry, Sources sources) {
@@ -112,6 +113,7 @@ public final class StateMetrics {
         webhooks();
         transfers();
         LineMetrics.refresh(this, sources.targets().lines());
+        ProtectionMetrics.refresh(this::gauge, sources.protection().get(), sources.clock().instant());
         alerts();
         site();
         certificates();

@@ -47,6 +47,17 @@ public final class ProtectionReport {
 
     /** The buckets of the accounts that have a history or a target, by name; then the deleted ones whose history still holds versions. */
     public List<ProtectionAnswer> list(Predicate<AccountName> accounts) throws ObjectStoreException {
+        return rows(accounts).stream().map(Row::answer).toList();
+    }
+
+    /** An answer, with the name that tells its namespace. */
+    public record Row(ContainerName bucket, ProtectionAnswer answer) {}
+
+    boolean isEmpty() throws ObjectStoreException {
+        return engine.protector().listed().isEmpty();
+    }
+
+    List<Row> rows(Predicate<AccountName> accounts) throws ObjectStoreException {
         List<ContainerEntry> listed = engine.protector().listed().stream()
                 .filter(bucket -> accounts.test(bucket.account())).toList();
         if (listed.isEmpty()) {
@@ -57,11 +68,14 @@ public final class ProtectionReport {
         return listed.stream()
                 .sorted(Comparator.<ContainerEntry, Boolean>comparing(deleted::contains)
                         .thenComparing(bucket -> bucket.name().value()))
-                .map(bucket -> answer(bucket, deleted.contains(bucket), alarms))
-                .filter(answer -> answer.history() == null
-                        ? !answer.state().equals("deleted") && !answer.state().equals("unprotected")
-                        : !answer.state().equals("deleted") || answer.history().kept().versions() > 0)
-                .toList();
+                .map(bucket -> new Row(bucket.name(), answer(bucket, deleted.contains(bucket), alarms)))
+                .filter(row -> isWorthListing(row.answer())).toList();
+    }
+
+    private static boolean isWorthListing(ProtectionAnswer answer) {
+        return answer.history() == null
+                ? !answer.state().equals("deleted") && !answer.state().equals("unprotected")
+                : !answer.state().equals("deleted") || answer.history().kept().versions() > 0;
     }
 
     /** The bucket of this name, or else the one that was deleted last. */

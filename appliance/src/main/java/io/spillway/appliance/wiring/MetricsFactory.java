@@ -2,6 +2,7 @@ package io.spillway.appliance.wiring;
 
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -13,6 +14,7 @@ import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
 import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.protect.ProtectionSurvey;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -60,14 +62,19 @@ final class MetricsFactory {
     Metrics metrics(ClusterView view, TargetAdministration targets, PolicyRegistry policies, TieringEngine engine,
             MeteredTransitions moves, TierStatistics statistics, BackupScheduler backups, Webhooks webhooks,
             Alerts alerts, AccountKeys keys,
-            TransferRequests transfers, Logs logs, SitePairs pairs, ReadCache cache, BeanProvider<JobCounts> jobs) {
+            TransferRequests transfers, Logs logs, SitePairs pairs, ReadCache cache, BeanProvider<JobCounts> jobs,
+            BeanProvider<ProtectionSurvey> protection) {
         return shutdown.add("metrics",
                 new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
                         statistics, backups, webhooks, alerts, keys, transfers.jobs(),
                         cluster.upkeep()::progress,
                         () -> directory.leads() ? jobs.get().count(directory.namespaces()) : Map.of(),
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
-                        namespace -> pairs.find(namespace).flatMap(SitePair::lag), directory.namespaces(),
+                        namespace -> pairs.find(namespace).flatMap(SitePair::lag),
+                        () -> directory.leads()
+                                ? protection.get().latest().map(ProtectionSurvey.Result::rows).orElse(List.of())
+                                : List.of(),
+                        directory.namespaces(),
                         directory.levels(), clock)).withCache(cache)
                         .withGroups(directory.groups(), cluster.conscience()::reaches));
     }

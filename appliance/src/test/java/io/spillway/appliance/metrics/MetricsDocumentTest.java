@@ -92,6 +92,19 @@ class MetricsDocumentTest {
                     Optional.of(Instant.now()), "r",
                     Speed.BULK);
             assertThat(tier.routes().engine().settle("archive", Instant.now(), Duration.ofMinutes(2))).isTrue();
+            tier.createBucket("safe");
+            String protect = """
+                    apiVersion: spillway/v1
+                    policy: safe
+                    applies: { account: default, containers: [safe] }
+                    protect: { target: cold, history: 7d }
+                    """;
+            tier.routes().policies().register(
+                    ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, protect)).policy(),
+                    protect);
+            tier.routes().engine().protector().roundNow();
+            tier.put("safe", "note", new byte[700]);
+            tier.put("safe", "note", new byte[300]);
             tier.routes().alerts().put(new AlertChannel("chat", "https://localhost/", true, "", "", "", ""));
             metrics.iamEnded("AssumeRole", 200);
             metrics.swiftEnded(Optional.empty(), 200);
@@ -100,7 +113,8 @@ class MetricsDocumentTest {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Optional.empty()));
             // The collector tells of a pause only after one, and from a thread of its own.
             System.gc();
-            for (int i = 0; i < 2400 && !scraped.contains("spillway_jvm_gc_pause_seconds_max"); i++) {
+            for (int i = 0; i < 2400 && !(scraped.contains("spillway_jvm_gc_pause_seconds_max")
+                    && scraped.contains("spillway_protection_history_bytes")); i++) {
                 scraped = metrics.scrape();
                 Thread.sleep(50);
             }
@@ -114,7 +128,7 @@ class MetricsDocumentTest {
                 "spillway_s3_requests_total{operation=\"GetObject\",status=\"200\"} 1.0",
                 "spillway_s3_request_seconds_bucket{operation=\"GetObject\",le=\"0.005\"} 0",
                 "spillway_s3_request_seconds_bucket{operation=\"GetObject\",le=\"0.01\"} 1",
-                "spillway_directory_up 1.0");
+                "spillway_directory_up 1.0", "spillway_protection_history_bytes{bucket=\"safe\"} 700.0");
         assertThat(scraped.lines())
                 .anyMatch(line -> line.matches("spillway_backup_age_seconds\\{target=\"cold\"} [0-9]{1,2}\\.0"))
                 .anyMatch(line -> line.matches("spillway_certificate_left_seconds\\{port=\"s3\"} [0-9.]{6,}E?[0-9]*"));

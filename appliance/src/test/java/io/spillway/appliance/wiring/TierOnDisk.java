@@ -22,6 +22,7 @@ import io.spillway.appliance.admin.AdminServer;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.metrics.StateMetrics;
+import io.spillway.appliance.protect.ProtectionSurvey;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterConfiguration.Storage;
@@ -266,6 +267,8 @@ public final class TierOnDisk implements AutoCloseable {
                 () -> Map.of(List.of("backup", "done"), 1),
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
                 () -> Map.of("requests", 0L), _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0, 0)),
+                () -> beans.getBean(ProtectionSurvey.class).latest().map(ProtectionSurvey.Result::rows)
+                        .orElse(List.of()),
                 cluster.directory().namespaces(),
                 cluster.directory().levels(),
                 Clock.systemUTC())).withGroups(cluster.directory().groups(), cluster.conscience()::reaches);

@@ -19,6 +19,7 @@ import io.spillway.admin.call.SiteCalls;
 import io.spillway.cli.common.ActivityWatch;
 import io.spillway.cli.common.ClientCommand;
 import io.spillway.cli.common.ExitCode;
+import io.spillway.cli.protect.ProtectionCommand;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
@@ -54,7 +55,25 @@ public final class StatusCommand extends ClientCommand {
         return String.join("\n", "spillway %s serves %s from %s%n".formatted(status.version(), status.s3(),
                 status.dataDirectory())
                 + (status.swift() == null ? "" : "Swift clients log in at %s%n".formatted(status.swift())) + site,
-                alarms(status, dashboard) + paused(status), scope(status) + here(status), targets(status));
+                alarms(status, dashboard) + paused(status), scope(status) + here(status),
+                protection(status) + targets(status));
+    }
+
+    private static String protection(StatusAnswer status) {
+        StatusAnswer.Protection known = status.protection();
+        if (known == null) {
+            return "what losing this site would lose is not known yet; see: spillway bucket protection\n\n";
+        }
+        String text = (known.buckets().isEmpty()
+                ? ""
+                : ProtectionCommand.table(known.buckets())
+                        + "as of " + TIME.format(known.checked())
+                        + (known.more() == 0
+                                ? ""
+                                : "; for %,d more, see: spillway bucket protection".formatted(known.more()))
+                        + "\n")
+                + (known.unprotected() == 0 ? "" : Paragraph.of(known.exposed()));
+        return text.isEmpty() ? "" : text + "\n";
     }
 
     /** After a fire, this is what somebody has to know first. */

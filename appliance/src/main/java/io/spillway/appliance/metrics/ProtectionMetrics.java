@@ -1,0 +1,62 @@
+package io.spillway.appliance.metrics;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.DoubleStream;
+
+import io.micrometer.core.instrument.Tags;
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.appliance.protect.ProtectionReport;
+
+/** What each protected bucket would lose with this site. */
+final class ProtectionMetrics {
+    /** The most exposed buckets get a label of their own. */
+    static final int MAX_LABELS = 100;
+    /** No bucket can have this name. */
+    private static final String OTHERS = "_others";
+
+    private ProtectionMetrics() {}
+
+    static void refresh(NamespaceMetrics.Gauges gauges, List<ProtectionReport.Row> rows, Instant now) {
+        Map<Tags, List<ProtectionAnswer>> labelled = new HashMap<>();
+        for (ProtectionReport.Row row : rows) {
+            labelled.computeIfAbsent(Tags.of("bucket", labelled.size() < MAX_LABELS ? row.bucket().value() : OTHERS),
+                    _ -> new ArrayList<>()).add(row.answer());
+        }
+        Map<Tags, Number> ages = new HashMap<>();
+        labelled.forEach((tags, buckets) -> buckets.stream().flatMapToDouble(bucket -> age(bucket, now)).max()
+                .ifPresent(age -> ages.put(tags, age)));
+        gauges.set("protection.recovery.point.age.seconds",
+                "Age of a bucket's recovery point; +Inf if it has none yet, or cannot be read. On the leader.", ages);
+        BiConsumer<List<String>, ToLongFunction<ProtectionAnswer>> sum = (words, figure) -> {
+            Map<Tags, Number> values = new HashMap<>();
+            labelled.forEach((tags, buckets) -> values.put(tags, buckets.stream().mapToLong(figure).sum()));
+            gauges.set("protection." + words.getFirst(), words.getLast() + " On the leader.", values);
+        };
+        sum.accept(List.of("unprotected.versions", "Versions that have yet to reach the protecting target."),
+                bucket -> bucket.waiting().versions());
+        sum.accept(List.of("unprotected.bytes", "Bytes that have yet to reach the protecting target."),
+                bucket -> bucket.waiting().bytes());
+        sum.accept(List.of("held.versions", "Versions that a hold keeps from the protecting target."),
+                bucket -> bucket.held().versions());
+        sum.accept(List.of("held.bytes", "Bytes that a hold keeps from the protecting target."),
+                bucket -> bucket.held().bytes());
+        sum.accept(List.of("history.bytes", "Overwritten and deleted bytes that a bucket's history keeps."),
+                bucket -> bucket.history() == null ? 0 : bucket.history().kept().bytes());
+    }
+
+    private static DoubleStream age(ProtectionAnswer bucket, Instant now) {
+        if (List.of("unprotected", "replica", "deleted").contains(bucket.state())) {
+            return DoubleStream.empty();
+        }
+        return DoubleStream.of(bucket.recoveryPoint() == null
+                ? Double.POSITIVE_INFINITY
+                : Math.max(0, Duration.between(bucket.recoveryPoint(), now).toSeconds()));
+    }
+}

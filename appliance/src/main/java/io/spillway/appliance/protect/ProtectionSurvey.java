@@ -1,0 +1,92 @@
+package io.spillway.appliance.protect;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.StatusAnswer;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import jakarta.inject.Singleton;
+
+/**
+ * The report on all buckets, for callers that ask often and must not wait: the status and the metrics. A survey reads every
+ * protected bucket, so it runs on a thread of its own, and is reused for twenty times as long as it took.
+ */
+@Singleton
+public final class ProtectionSurvey {
+    private static final int REUSE_FACTOR = 20;
+    private static final Duration MAX_REUSE = Duration.ofMinutes(1);
+    /** After this a caller gets the previous survey. */
+    private static final Duration WAIT = Duration.ofSeconds(1);
+    /** The status is for one screen. */
+    private static final int MAX_IN_STATUS = 10;
+    private static final List<String> WORST_FIRST = List.of("unknown", "behind", "copying", "trailing", "unprotected",
+            "current", "replica", "deleted");
+
+    private final ProtectionReport report;
+    private final Clock clock;
+    private volatile Optional<Result> last = Optional.empty();
+    private volatile long reusedUntil = System.nanoTime();
+    private Optional<Thread> running = Optional.empty();
+
+    /** @param rows the most exposed bucket first */
+    public record Result(Instant checked, List<ProtectionReport.Row> rows) {
+        /** The part of one namespace, which has this many buckets. */
+        public StatusAnswer.Protection status(NamespaceName namespace, long buckets) {
+            List<ProtectionAnswer> own = rows.stream().filter(row -> row.bucket().namespace().equals(namespace))
+                    .map(ProtectionReport.Row::answer).toList();
+            long covered = own.stream().filter(one -> !List.of("unprotected", "deleted").contains(one.state())).count();
+            return new StatusAnswer.Protection(checked, own.stream().limit(MAX_IN_STATUS).toList(),
+                    Math.max(0, own.size() - MAX_IN_STATUS), Math.max(0, buckets - covered));
+        }
+    }
+
+    ProtectionSurvey(ProtectionReport report, Clock clock) {
+        this.report = report;
+        this.clock = clock;
+    }
+
+    /** Empty while the first survey takes long, and if the buckets cannot be listed. */
+    public Optional<Result> latest() {
+        try {
+            if (report.isEmpty()) {
+                return Optional.of(new Result(clock.instant(), List.of()));
+            }
+            boolean _ = current().join(WAIT);
+        } catch (ObjectStoreException _) {
+            return Optional.empty();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return last;
+    }
+
+    private synchronized Thread current() {
+        Thread thread = running.filter(known -> known.isAlive() || System.nanoTime() - reusedUntil < 0)
+                .orElseGet(() -> Thread.ofVirtual().name("protection-survey").start(this::survey));
+        running = Optional.of(thread);
+        return thread;
+    }
+
+    private void survey() {
+        long begun = System.nanoTime();
+        Instant now = clock.instant();
+        try {
+            last = Optional.of(new Result(now, report.rows(_ -> true).stream()
+                    .sorted(Comparator.comparing(ProtectionReport.Row::answer, Comparator
+                            .<ProtectionAnswer>comparingInt(one -> WORST_FIRST.indexOf(one.state()))
+                            .thenComparingInt(one -> one.wave() == null ? 1 : 0)
+                            .thenComparingLong(one -> -one.held().versions())))
+                    .toList()));
+        } catch (ObjectStoreException _) {
+            last = Optional.empty();
+        }
+        long ended = System.nanoTime();
+        reusedUntil = ended + Math.min(MAX_REUSE.toNanos(), REUSE_FACTOR * (ended - begun));
+    }
+}
