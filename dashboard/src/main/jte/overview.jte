@@ -75,6 +75,18 @@ aws --endpoint-url ${Shell.quote(overview.status().s3())} s3 cp holiday.jpg s3:/
 @endif
 </section>
 @endif
+!{var protection = overview.status().protection();}
+@if(protection == null || !protection.buckets().isEmpty() || !overview.isEmpty())
+<section id="protection">
+<div class="title"><h2>If this site were lost now</h2><p>@if(protection != null)Checked at ${Words.second(protection.checked())}. @endif<a href="/protection">${protection == null || protection.more() == 0 ? "Protection" : Words.count(protection.more()) + " more"}</a></p></div>
+@if(protection == null)
+<p class="muted">The buckets are still being checked.</p>
+@else
+@if(!protection.buckets().isEmpty())@template.protect.table(visit = visit, buckets = protection.buckets(), plain = true)@endif
+@if(protection.unprotected() > 0)<p>${protection.exposed()}</p>@endif
+@endif
+</section>
+@endif
 <div class="title history"><h2>History</h2>
 <nav class="segments" aria-label="Time range">
 @for(String range : List.of("hour", "day", "month", "year"))

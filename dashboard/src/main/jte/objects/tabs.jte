@@ -1,6 +1,7 @@
 @import gg.jte.Content
 @import io.spillway.admin.AdminClient
 @import io.spillway.dashboard.Visit
+@import io.spillway.dashboard.protect.ProtectionPages
 @param Visit visit
 @param String bucket
 @param String tab
@@ -15,5 +16,6 @@
 @if(!visit.isTenant())
 <li><a href="${home}/access" aria-current="${tab.equals("access") ? "page" : null}">Permissions</a></li>
 <li><a href="${home}/expired" aria-current="${tab.equals("expired") ? "page" : null}">Expired</a></li>
+<li><a href="${ProtectionPages.link(visit, bucket)}" aria-current="${tab.equals("protection") ? "page" : null}">Protection</a></li>
 @endif
 </ul></nav>

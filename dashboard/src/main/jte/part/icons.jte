@@ -1,5 +1,6 @@
 <symbol id="icon-overview" viewbox="0 0 16 16"><path d="M2 2h5v6H2zM9 2h5v3H9zM9 7h5v7H9zM2 10h5v4H2z"></path></symbol>
 <symbol id="icon-bucket" viewbox="0 0 16 16"><path d="M2 4c0-2.5 12-2.5 12 0S2 6.5 2 4l1.7 9c.3 1.6 8.3 1.6 8.6 0L14 4"></path></symbol>
+<symbol id="icon-shield" viewbox="0 0 16 16"><path d="M8 1.5l5.5 2v4c0 3.5-2.5 5.8-5.5 7-3-1.2-5.5-3.5-5.5-7v-4z"></path></symbol>
 <symbol id="icon-insights" viewbox="0 0 16 16"><path d="M2 2v12h12M5.5 11V8M9 11V4M12.5 11V6"></path></symbol>
 <symbol id="icon-usage" viewbox="0 0 16 16"><path d="M7 3a5.5 5.5 0 1 0 6 6H7zM9.5 1.5v5h5a5 5 0 0 0-5-5"></path></symbol>
 <symbol id="icon-transfer" viewbox="0 0 16 16"><path d="M5 2v11M2 10l3 3 3-3M11 14V3M8 6l3-3 3 3"></path></symbol>

@@ -12,6 +12,7 @@
 <p>Data</p>
 <ul>
 @template.part.menuItem(visit = visit, path = "/objects", icon = "bucket", label = "Buckets")
+@template.part.menuItem(visit = visit, path = "/protection", icon = "shield", label = "Protection")
 @template.part.menuItem(visit = visit, path = "/insights", icon = "insights", label = "Insights")
 @template.part.menuItem(visit = visit, path = "/usage", icon = "usage", label = "Usage")
 @template.part.menuItem(visit = visit, path = "/functions", icon = "function", label = "Functions")

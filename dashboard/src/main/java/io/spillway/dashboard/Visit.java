@@ -48,6 +48,11 @@ public final class Visit {
         return namespace;
     }
 
+    /** The same request in another namespace, for a page whose address names one. */
+    public Visit in(NamespaceName other) {
+        return new Visit(session, other, path, browser, api);
+    }
+
     public String role() {
         return session.role();
     }

@@ -1,0 +1,52 @@
+package io.spillway.dashboard.protect;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+import io.spillway.admin.AdminClient;
+
+/**
+ * A folder of a bucket at an earlier moment.
+ *
+ * @param home the bucket's protection page
+ */
+public record PastFolder(String home, Instant asOf, String prefix) {
+    private static final DateTimeFormatter EXACT = DateTimeFormatter.ofPattern("d MMMM yyyy, HH:mm:ss", Locale.ENGLISH);
+    private static final DateTimeFormatter FIELD = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS",
+            Locale.ROOT);
+
+    /** To the second, since a rollback's moment is chosen to the second. */
+    public static String exact(Instant at) {
+        return EXACT.format(at.atZone(ZoneId.systemDefault()));
+    }
+
+    /** The value of a time field. */
+    public static String field(Instant at) {
+        return FIELD.format(at.atZone(ZoneId.systemDefault()));
+    }
+
+    public String open(String folder) {
+        return home + "/objects?asOf=" + asOf + "&prefix=" + AdminClient.encode(folder);
+    }
+
+    /** Where to post for the plan of a rollback of one key, or else of all keys that begin so. */
+    public String restore(String keys, boolean exact) {
+        return home + "/rollbacks?to=" + asOf
+                + (keys.isEmpty() ? "" : (exact ? "&key=" : "&prefix=") + AdminClient.encode(keys));
+    }
+
+    /** The folders from the top down to this one. */
+    public List<String> trail() {
+        return IntStream.range(0, prefix.length()).filter(at -> prefix.charAt(at) == '/')
+                .mapToObj(at -> prefix.substring(0, at + 1)).toList();
+    }
+
+    /** The last part of a key or folder. */
+    public static String name(String key) {
+        return key.substring(key.lastIndexOf('/', key.length() - 2) + 1);
+    }
+}

@@ -1,0 +1,153 @@
+package io.spillway.dashboard.protect;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import gg.jte.generated.precompiled.protect.JtebucketGenerated;
+import gg.jte.generated.precompiled.protect.JtepastGenerated;
+import gg.jte.generated.precompiled.protect.JteprotectionGenerated;
+import gg.jte.generated.precompiled.protect.JterollbackGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.HttpStatus;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.http.annotation.QueryValue;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.RollbackAnswer;
+import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.ProtectionCalls;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
+
+/**
+ * What would a bucket lose with this site, what has changed in it, and how does it get back? A bucket's address has its qualified
+ * name, because alarms of all namespaces link to it.
+ */
+@Controller("/protection")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class ProtectionPages {
+    /** The page of a bucket in the visit's namespace. */
+    public static String link(Visit visit, String bucket) {
+        return "/protection/" + (visit.namespace().isDefault() ? "" : visit.namespace().value() + "~")
+                + AdminClient.encode(NamespaceName.local(bucket));
+    }
+
+    @Get
+    HttpResponse<String> list(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        List<ProtectionAnswer> buckets = List.of(visit.call(ProtectionCalls.list()));
+        StatusAnswer.Protection all = visit.call(ClusterCalls.status()).protection();
+        return Visit.show(
+                out -> JteprotectionGenerated.render(out, null, visit, buckets, all == null ? "" : all.exposed()));
+    }
+
+    @Get("/{bucket}")
+    HttpResponse<String> bucket(HttpRequest<?> request, @PathVariable String bucket,
+            @QueryValue(defaultValue = "day") String range) throws UnreachableException, RefusedException {
+        Visit visit = visit(request, bucket);
+        ProtectionAnswer answer = visit.call(ProtectionCalls.show(bucket));
+        ChangeChart chart = ChangeChart.of(visit, answer, range, Instant.now());
+        boolean selected = visit.namespace().equals(PageAccess.visit(request).namespace());
+        return Visit.show(out -> JtebucketGenerated.render(out, null, visit, answer, chart, selected));
+    }
+
+    @Get("/{bucket}/objects")
+    HttpResponse<String> objects(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        Visit visit = visit(request, bucket);
+        var folder = new PastFolder(link(visit, bucket), moment(query(request, "asOf")), query(request, "prefix"));
+        Map<String, String> wanted = new HashMap<>(Map.of("asOf", folder.asOf().toString(), "prefix", folder.prefix()));
+        request.getParameters().getFirst("after").ifPresent(after -> wanted.put("after", after));
+        ProtectionAnswer.Listing page = visit.call(ProtectionCalls.objects(bucket, wanted));
+        return Visit.show(out -> JtepastGenerated.render(out, null, visit, NamespaceName.local(bucket), folder, page));
+    }
+
+    /** The key and the prefix come in the query, since a form would change their line breaks. */
+    @Post("/{bucket}/rollbacks")
+    HttpResponse<String> plan(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        Visit visit = visit(request, bucket);
+        Map<String, String> wanted = new HashMap<>(
+                Map.of("bucket", bucket, "to", moment(query(request, "to")).toString()));
+        for (String scope : List.of("key", "prefix")) {
+            request.getParameters().getFirst(scope).ifPresent(value -> wanted.put(scope, value));
+        }
+        return Visit.go(link(visit, bucket) + "/rollbacks/" + visit.call(ProtectionCalls.plan(wanted)).id());
+    }
+
+    @Get("/{bucket}/rollbacks/{id}")
+    HttpResponse<String> rollback(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        Visit visit = visit(request, bucket);
+        RollbackAnswer job = visit.call(ProtectionCalls.rollback(id));
+        return Visit.show(out -> JterollbackGenerated.render(out, null, visit, job));
+    }
+
+    @Post("/{bucket}/rollbacks/{id}/start")
+    HttpResponse<String> start(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        visit(request, bucket).execute(ProtectionCalls.start(id));
+        return Visit.again();
+    }
+
+    @Post("/{bucket}/rollbacks/{id}/cancel")
+    HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        Visit visit = visit(request, bucket);
+        return visit.call(ProtectionCalls.cancel(id)).undo() == null ? Visit.go(link(visit, bucket)) : Visit.again();
+    }
+
+    @Post("/{bucket}/purge")
+    HttpResponse<String> purge(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        Visit visit = visit(request, bucket);
+        ProtectionAnswer left = visit.call(ProtectionCalls.purge(bucket, moment(form.getOrDefault("before", ""))));
+        return Visit.go(left.state().equals("deleted") ? "/protection" : link(visit, bucket));
+    }
+
+    private static Visit visit(HttpRequest<?> request, String bucket) throws RefusedException {
+        try {
+            return PageAccess.visit(request).in(new ContainerName(bucket).namespace());
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(String.valueOf(e.getMessage()), HttpStatus.BAD_REQUEST.getCode());
+        }
+    }
+
+    private static String query(HttpRequest<?> request, String name) {
+        return request.getParameters().getFirst(name).orElse("");
+    }
+
+    /** Links have instants; a time field has the time of the appliance's zone. */
+    private static Instant moment(String text) throws RefusedException {
+        try {
+            return text.endsWith("Z")
+                    ? Instant.parse(text)
+                    : LocalDateTime.parse(text).atZone(ZoneId.systemDefault()).toInstant();
+        } catch (DateTimeException _) {
+            throw new RefusedException("\"" + text + "\" is not a time; write one like 2026-12-24T18:00",
+                    HttpStatus.BAD_REQUEST.getCode());
+        }
+    }
+}

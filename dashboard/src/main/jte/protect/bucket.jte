@@ -1,0 +1,61 @@
+@import io.spillway.admin.ProtectionAnswer
+@import io.spillway.cluster.api.name.Shell
+@import io.spillway.dashboard.Visit
+@import io.spillway.dashboard.Words
+@import io.spillway.dashboard.protect.ChangeChart
+@import io.spillway.dashboard.protect.PastFolder
+@import io.spillway.dashboard.protect.ProtectionPages
+@import java.time.Duration
+@import java.time.Instant
+@import java.time.ZoneId
+@param Visit visit
+@param ProtectionAnswer bucket
+@param ChangeChart chart
+@param boolean selected
+!{var home = ProtectionPages.link(visit, bucket.bucket()); var history = bucket.history(); var wave = bucket.wave();}
+@template.layout(visit = visit, title = bucket.bucket() + ": protection", command = "spillway bucket protection " + Shell.quote(bucket.bucket()), content = @`
+@if(selected && !bucket.state().equals("deleted"))
+@template.objects.tabs(visit = visit, bucket = bucket.bucket(), tab = "protection")
+@else
+<p class="path"><a href="/protection">Protection</a> /</p>
+<h1 class="key">${bucket.bucket()}</h1>
+@endif
+@if(bucket.state().equals("deleted"))<p class="notice warn">This bucket was deleted. Browse it as of an earlier moment to restore it.</p>@endif
+@if(bucket.cause() != null)<p class="notice bad key">${bucket.state().equals("unknown") ? Words.sentence(bucket.cause()) : "Protection " + Words.timed(bucket.cause())}.</p>@endif
+@if(bucket.lost().versions() > 0)<p class="notice bad">Lost before they reached the target: ${Words.count(bucket.lost().versions(), "version")}. See <code>spillway object lost</code>.</p>@endif
+@if(wave != null)
+<p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.changes(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.second(wave.before())}. If nobody meant it, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
+@endif
+<div id="now" hx-get="${home}?refresh&range=${chart.range()}" hx-trigger="every 10s" hx-select="#now" hx-swap="outerHTML">
+<p>@template.protect.state(bucket = bucket) Losing this site now would lose: <strong>${Words.timed(bucket.wouldLose())}</strong>.</p>
+<dl class="stats">
+<div><dt>Recovery point</dt>
+@if(bucket.recoveryPoint() != null)<dd>${Words.second(bucket.recoveryPoint())}</dd>@else<dd class="muted">${bucket.state().equals("unknown") ? "Unknown" : "None"}</dd>@endif
+<dd class="muted">@if(bucket.target() != null)In target ${bucket.target()}@elseif(bucket.state().equals("unprotected"))<a href="/protection">Protect this bucket</a>@endif</dd></div>
+@if(bucket.target() != null)
+<div><dt>Not yet in the target</dt><dd>${Words.size(bucket.waiting().bytes() + bucket.held().bytes())}</dd><dd class="muted">${Words.count(bucket.waiting().versions(), "version")} waiting${bucket.held().versions() == 0 ? "" : ", " + Words.count(bucket.held().versions()) + " kept here by a hold"}</dd></div>
+@endif
+@if(history != null)
+<div><dt>History</dt><dd>${Words.size(history.kept().bytes())}</dd><dd class="muted">${Words.count(history.kept().versions(), "version")}; ${Words.size(history.local().bytes())} on local disks</dd></div>
+@if(bucket.target() != null)<div><dt>History per month</dt><dd class="${history.monthlyCost() == null ? "muted" : null}">${history.monthlyCost() == null ? "Unknown" : history.monthlyCost()}</dd><dd class="muted">${history.monthlyCost() == null ? "The target has no price" : "Storage in the target"}</dd></div>@endif
+@endif
+</dl>
+@if(history != null)@template.protect.changes(home = home, bucket = bucket, chart = chart)@endif
+</div>
+<section>
+<h2>Browse and restore</h2>
+@if(history == null || history.since() == null)
+<p>This bucket has no history. If it has versioning, you can go back as far as its versions reach.</p>
+@else
+<p>The history reaches back to ${PastFolder.exact(history.since())}.@if(history.seconds() > 0) It keeps changes for ${Words.duration(Duration.ofSeconds(history.seconds()))}.@endif</p>
+@endif
+@template.protect.moment(home = home, at = wave == null ? Instant.ofEpochSecond(Instant.now().getEpochSecond()) : wave.before())
+@if(history != null)
+<div class="deeds"><button class="danger" data-dialog="purge">Purge the history…</button></div>
+@template.part.operatorDialog(visit = visit, id = "purge", title = "Purge the history", action = home + "/purge", label = "Destroy for good", look = "main danger", content = @`
+<p>All that clients overwrote or deleted before this time is destroyed. The bucket can then no longer be rolled back past it.</p>
+<label class="full">Before (${ZoneId.systemDefault().getId()}) <input type="datetime-local" name="before" step="any" required></label>
+`)
+@endif
+</section>
+`)

@@ -1,0 +1,37 @@
+@import io.spillway.admin.ProtectionAnswer
+@import io.spillway.admin.AdminClient
+@import io.spillway.cluster.api.name.Shell
+@import io.spillway.dashboard.Visit
+@import io.spillway.dashboard.Words
+@import io.spillway.dashboard.protect.PastFolder
+@param Visit visit
+@param String bucket
+@param PastFolder folder
+@param ProtectionAnswer.Listing page
+@template.layout(visit = visit, title = bucket + ": history", command = "spillway bucket history list " + Shell.quote(bucket) + " --as-of " + folder.asOf() + (folder.prefix().isEmpty() ? "" : " --prefix " + Shell.quote(folder.prefix())), content = @`
+<p class="path"><a href="/protection">Protection</a> / <a href="${folder.home()}">${bucket}</a> /</p>
+<div class="title"><h1 class="key">${bucket} as of ${PastFolder.exact(folder.asOf())}</h1>
+<form class="deeds" hx-post="${folder.restore(folder.prefix(), false)}" hx-target="#answer">@template.part.deed(visit = visit, needs = "operator", label = folder.prefix().isEmpty() ? "Restore the whole bucket…" : "Restore this folder…", look = "main")</form></div>
+<div class="answer" id="answer" aria-live="polite"></div>
+<section>
+@template.protect.moment(home = folder.home(), at = folder.asOf(), prefix = folder.prefix())
+<p class="path"><a href="${folder.open("")}">${bucket}/</a>@for(var step : folder.trail()) <a href="${folder.open(step)}">${PastFolder.name(step)}</a>@endfor</p>
+@if(page.entries().isEmpty())
+<p>${page.next() == null ? "There was nothing here at that time." : "Nothing so far; the listing continues."}</p>
+@else
+<table data-plain>
+<thead><tr><th scope="col">Name</th><th scope="col" class="n wide">Size</th><th scope="col" class="wide">Modified</th><th scope="col">Since then</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
+<tbody>
+@for(var entry : page.entries())
+!{boolean file = entry.version() != null;}
+<tr><td class="key">@template.part.icon(name = file ? "file" : "folder") @if(file)${PastFolder.name(entry.key())}@else<a href="${folder.open(entry.key())}">${PastFolder.name(entry.key())}</a>@endif</td>
+<td class="n wide">${file ? Words.size(entry.bytes()) : ""}</td><td class="wide">@if(entry.modified() != null)@template.part.time(at = entry.modified())@endif</td>
+<td>@if(entry.changed())<span class="badge warn">Changed</span>@elseif(file)<span class="muted">Unchanged</span>@endif</td>
+<td class="n">@if(visit.may("operator") && (!file || entry.changed()))<button class="quiet" hx-post="${folder.restore(entry.key(), file)}" hx-target="#answer" aria-label="Restore ${entry.key()}">Restore…</button>@endif</td></tr>
+@endfor
+</tbody>
+</table>
+@endif
+@if(page.next() != null)<p><a href="${folder.open(folder.prefix())}&after=${AdminClient.encode(page.next())}">Next page</a></p>@endif
+</section>
+`)

@@ -1,0 +1,109 @@
+package io.spillway.system.pages;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.spillway.system.appliance.ApplianceCredentials;
+import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.function.CommandLine;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** An operator follows the alarm of a wave, and restores a file, a folder and the bucket. */
+class ProtectionPagesIT {
+    private static final String ODD = "<img src=x> a+b&c%.txt";
+
+    @Test
+    void aWaveIsFoundAndRolledBack(@TempDir Path folder) throws Exception {
+        Path data = folder.resolve("data");
+        try (Console console = Console.open();
+                var node = ApplianceProcess.start(ApplianceProcess.Launch.on(data).with("buckets=photos,other"));
+                Bucket bucket = new Bucket(node.s3(), ApplianceCredentials.of(data), "photos")) {
+            var ui = new BrowserPages(console);
+            CommandLine cli = CommandLine.of(data);
+            List<String> keys = Stream.concat(Stream.of(ODD, "last"), IntStream.range(0, 20).mapToObj(i -> "2026/" + i))
+                    .toList();
+            keys.forEach(key -> bucket.put(key, new byte[]{1}));
+            cli.done("target add cold --type directory --path", folder.resolve("cold"));
+            cli.done("policy apply --yes", Files.writeString(folder.resolve("policy.yaml"), """
+                    apiVersion: spillway/v1
+                    policy: protect
+                    applies: { account: default, containers: [photos] }
+                    protect: { target: cold, every: 10s, history: 7d }
+                    """));
+            Poll.awaitThat("the history", Duration.ofMinutes(2),
+                    () -> cli.done("bucket protection photos").contains("reaches back"));
+            keys.subList(0, 15).forEach(key -> bucket.put(key, new byte[]{2}));
+            keys.subList(15, 22).forEach(bucket::delete);
+            assertThat(cli.done("status")).contains("LOSING THIS SITE LOSES", "1 bucket is not protected");
+
+            console.logIn(node);
+            ui.shows("1 bucket is not protected");
+            ui.follow("If nobody meant it, revoke the access key and roll the bucket back");
+            ui.shows("15 overwrites and 7 deletes by access key");
+            ui.follow("Browse the bucket before the wave");
+            String past = path(console);
+            ui.submit("Restore " + ODD);
+            ui.shows(ODD);
+            ui.shows("Roll back 1 key");
+            assertThat(bucket.read(ODD).orElseThrow()).containsExactly(2);
+            console.readable(Map.of("protection", "/protection", "protection-overview", "/", "protection-bucket",
+                    "/protection/photos",
+                    "protection-past", past, "protection-rollback", path(console)));
+            confirm(ui, "1 key");
+            assertThat(bucket.read(ODD).orElseThrow()).containsExactly(1);
+            ui.submit("Undo…");
+            confirm(ui, "1 key");
+            assertThat(bucket.read(ODD).orElseThrow()).containsExactly(2);
+
+            console.go(past);
+            ui.follow("2026/");
+            ui.submit("Restore this folder…");
+            confirm(ui, "20 keys");
+            console.go(past);
+            ui.submit("Restore the whole bucket…");
+            confirm(ui, "2 keys");
+            assertThat(keys).allSatisfy(key -> assertThat(bucket.read(key).orElseThrow()).containsExactly(1));
+
+            console.go("/protection/photos");
+            ui.submit("Browse");
+            ui.shows("photos as of");
+            console.go("/protection/photos");
+            ui.button("Purge the history…").click();
+            console.page().fill("[name=before]", "2100-01-01T00:00");
+            ui.submit("Destroy for good");
+            console.go(past);
+            ui.shows("The history of bucket photos begins at");
+
+            cli.done("namespace create lab");
+            cli.done("key create --account research --namespace lab");
+            console.go("/namespaces");
+            console.press("Select lab");
+            ui.createBucket("photos");
+            ui.submit(console.page().locator(".tabs").getByText("Protection"));
+            assertThat(path(console)).isEqualTo("/protection/lab~photos");
+            ui.shows("Unprotected");
+            // An alarm's link means the same bucket, whichever namespace is selected.
+            console.go("/protection/photos");
+            ui.shows("In target cold");
+        }
+    }
+
+    private static String path(Console console) {
+        return (String) console.page().evaluate("location.pathname + location.search");
+    }
+
+    private static void confirm(BrowserPages ui, String keys) {
+        ui.submit("Roll back " + keys);
+        ui.button("Undo…").waitFor();
+    }
+}
