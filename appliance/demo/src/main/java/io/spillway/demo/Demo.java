@@ -100,7 +100,8 @@ public final class Demo implements Callable<Integer> {
                     "the demos of two sites and of several nodes stand alone; leave out --cloud, or one of the two");
         }
         if (protect && (functions || sites + nodes > 2)) {
-            throw new DemoException("--protect shows one node and its target; leave out --functions, --sites and --nodes");
+            throw new DemoException(
+                    "--protect shows one node and its target; leave out --functions, --sites and --nodes");
         }
         if (functions) {
             tourOfFunctions();
@@ -200,9 +201,11 @@ public final class Demo implements Callable<Integer> {
     }
 
     private void tourOfProtection(Path source) throws Exception {
-        SourceFiles files = SourceFiles.under(source, new Limits(ProtectTour.MAX_FILES, Limits.DEFAULT.bytes(), Limits.DEFAULT.largest()));
+        SourceFiles files = SourceFiles.under(source,
+                new Limits(ProtectTour.MAX_FILES, Limits.DEFAULT.bytes(), Limits.DEFAULT.largest()));
         if (files.files().isEmpty()) {
-            throw new DemoException("there is no file to take in under " + source + "; name another folder with --from");
+            throw new DemoException(
+                    "there is no file to take in under " + source + "; name another folder with --from");
         }
         DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
         narration.line("""
@@ -211,7 +214,8 @@ public final class Demo implements Callable<Integer> {
         try (Children children = Children.bound()) {
             try (var tour = new ProtectTour(narration, commands, folder, children, startCloud(children, folder))) {
                 ApplianceChild restored = tour.give(files);
-                narration.line("\nThe tour is over after %s: nothing before the recovery point was lost.".formatted(narration.soFar()));
+                narration.line("\nThe tour is over after %s: nothing before the recovery point was lost."
+                        .formatted(narration.soFar()));
                 stayUp(children, folder, restored);
             } catch (Exception e) {
                 children.awaitEndIfSignalled();

@@ -1,7 +1,5 @@
 package io.spillway.demo;
 
-import io.spillway.demo.ObjectDoor.MissingObjectException;
-import io.spillway.demo.ObjectDoor.ObjectName;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,6 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
+
+import io.spillway.demo.ObjectDoor.MissingObjectException;
+import io.spillway.demo.ObjectDoor.ObjectName;
 
 /** A client that creates and overwrites objects until the node fails, and notes when each write was acknowledged. */
 final class JournalLoad implements AutoCloseable {
@@ -86,11 +87,13 @@ final class JournalLoad implements AutoCloseable {
                     throw new DemoException(name(first) + " lacks a write from before the recovery point " + point);
                 }
             } catch (MissingObjectException e) {
-                throw new DemoException(name(first) + " was written before the recovery point " + point + ", and is missing", e);
+                throw new DemoException(
+                        name(first) + " was written before the recovery point " + point + ", and is missing", e);
             }
         }
         return ("%,d writes were acknowledged before the recovery point %s: 0 lost\n"
-                + "%,d came in the %.1f s after it, and were not promised").formatted(before, point, acknowledged.size() - before,
+                + "%,d came in the %.1f s after it, and were not promised").formatted(before, point,
+                        acknowledged.size() - before,
                         Math.max(0, Duration.between(point, acknowledged.getLast()).toMillis()) / 1000.0);
     }
 

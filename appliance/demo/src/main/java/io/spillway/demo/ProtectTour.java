@@ -1,15 +1,5 @@
 package io.spillway.demo;
 
-import io.spillway.admin.AdminClient;
-import io.spillway.admin.ProtectionAnswer;
-import io.spillway.admin.TargetAnswer;
-import io.spillway.cluster.api.file.FileTrees;
-import io.spillway.cluster.api.text.Plural;
-import io.spillway.demo.ApplianceChild.Launch;
-import io.spillway.demo.DemoPolicy.DemoRule;
-import io.spillway.demo.ObjectDoor.MissingObjectException;
-import io.spillway.demo.ObjectDoor.ObjectName;
-import io.spillway.demo.ObjectDoor.StoredObject;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -21,6 +11,17 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.TargetAnswer;
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.text.Plural;
+import io.spillway.demo.ApplianceChild.Launch;
+import io.spillway.demo.DemoPolicy.DemoRule;
+import io.spillway.demo.ObjectDoor.MissingObjectException;
+import io.spillway.demo.ObjectDoor.ObjectName;
+import io.spillway.demo.ObjectDoor.StoredObject;
 
 /**
  * One node and one target outlive a client that destroys files, and then the loss of the node. Each step runs the commands that it
@@ -60,8 +61,10 @@ final class ProtectTour implements AutoCloseable {
     /** Returns the restored appliance. */
     ApplianceChild give(SourceFiles source) throws Exception {
         ApplianceChild first = narration.step("Start the appliance", this::start);
-        List<StoredObject> files = narration.step("Put files in a bucket, and protect it", () -> protect(first, source));
-        Instant intact = narration.step("Scramble and delete the files, as ransomware would", () -> attack(first.s3(), files));
+        List<StoredObject> files = narration.step("Put files in a bucket, and protect it",
+                () -> protect(first, source));
+        Instant intact = narration.step("Scramble and delete the files, as ransomware would",
+                () -> attack(first.s3(), files));
         narration.step("Roll the bucket back", () -> {
             terminal.show("bucket", "rollback", BUCKET, "--to", intact, "--yes", "--wait");
             compare(first.s3(), files);
@@ -71,7 +74,8 @@ final class ProtectTour implements AutoCloseable {
         });
         var load = new JournalLoad(BUCKET);
         Instant point = narration.step("Destroy the node while a client writes", () -> destroy(first, load));
-        ApplianceChild restored = narration.step("Restore on an empty folder, from the target and the recovery key", this::restore);
+        ApplianceChild restored = narration.step("Restore on an empty folder, from the target and the recovery key",
+                this::restore);
         narration.step("Compare up to the recovery point", () -> {
             compare(restored.s3(), files);
             narration.line(load.verify(restored.s3(), point));
@@ -90,9 +94,11 @@ final class ProtectTour implements AutoCloseable {
         List<StoredObject> files = appliance.s3().putAll(BUCKET, source.files(), narration);
         narration.line("%s in s3://%s".formatted(Plural.count(files.size(), "file"), BUCKET));
         Object[] add = withTarget("target", "add", DemoRule.TARGET, "--encryption", "on", "--json");
-        narration.command(commands.spillway(Stream.concat(Stream.of(add), Stream.of("--data", folder.appliance())).toArray()));
+        narration.command(
+                commands.spillway(Stream.concat(Stream.of(add), Stream.of("--data", folder.appliance())).toArray()));
         Files.writeString(
-                Files.createFile(folder.recoveryKey(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
+                Files.createFile(folder.recoveryKey(),
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
                 AdminClient.read(terminal.run(add), TargetAnswer.class).recoveryKey() + "\n");
         narration.line("The recovery key that it shows is kept in " + commands.shorten(folder.recoveryKey()));
         Files.writeString(folder.policy(), POLICY);
@@ -154,7 +160,8 @@ final class ProtectTour implements AutoCloseable {
     }
 
     private ApplianceChild restore() throws Exception {
-        terminal.show(withTarget("backup", "restore", "--yes", "--recovery-key", folder.recoveryKey(), "--from", DemoRule.TARGET));
+        terminal.show(withTarget("backup", "restore", "--yes", "--recovery-key", folder.recoveryKey(), "--from",
+                DemoRule.TARGET));
         return start();
     }
 
