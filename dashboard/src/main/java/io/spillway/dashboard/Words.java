@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** Numbers and times as all pages write them; sizes as the command line does. Times are those of the appliance's zone. */
 public final class Words {
     private static final long COUNTED_IN_FULL = 9_999_999;
-    private static final Pattern INSTANT = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
+    /** Not the argument of a command's option, which must stay exact. */
+    private static final Pattern INSTANT = Pattern
+            .compile("(?<!--to )\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
     private static final DateTimeFormatter SECOND = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("d MMMM", Locale.ENGLISH);

@@ -57,6 +57,8 @@ class WordsTest {
         assertThat(Words.timed("legal hold, governance until 2047-10-18T12:53:06.674Z"))
                 .isEqualTo("legal hold, governance until 18 October 2047");
         assertThat(Words.timed("is being restored")).isEqualTo("is being restored");
+        assertThat(Words.timed("rollback photos --to 2047-10-18T12:53:06.674Z")).as("a command must still run")
+                .endsWith("--to 2047-10-18T12:53:06.674Z");
     }
 
     @Test
