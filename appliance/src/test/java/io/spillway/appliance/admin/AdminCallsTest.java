@@ -3,6 +3,7 @@ package io.spillway.appliance.admin;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Every typed call names a route that exists, with its response type and its field names. */
 class AdminCallsTest {
     private static final Map<Class<?>, Object> SAMPLES = Map.of(String.class, "name.1", long.class,
-            1L, int.class, 1, boolean.class, true, List.class, List.of(), Map.class, Map.of());
+            1L, int.class, 1, boolean.class, true, List.class, List.of(), Map.class, Map.of(), Instant.class,
+            Instant.EPOCH);
 
     @Test
     void everyCallMatchesItsController() throws Exception {

@@ -89,6 +89,7 @@ import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.ReplicationLag;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tiering.activity.TransferActivity;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.CostEstimates;
@@ -237,7 +238,7 @@ public final class TierOnDisk implements AutoCloseable {
                 beans.getBean(AccountKeys.class), beans.getBean(KeyRotation.class), beans.getBean(Webhooks.class),
                 beans.getBean(Alerts.class),
                 beans.getBean(TransferRequests.class), beans.getBean(TransferActivity.class),
-                beans.getBean(LineSpeeds.class));
+                beans.getBean(LineSpeeds.class), beans.getBean(RollbackJobs.class));
     }
 
     /** What the routes of the tier ask. */
@@ -250,7 +251,7 @@ public final class TierOnDisk implements AutoCloseable {
             TierStatistics census, CostEstimates bills, PriceCatalog prices, Insights insights, AccountKeys keys,
             KeyRotation encryption,
             Webhooks webhooks, Alerts alerts, TransferRequests transfers, TransferActivity activity,
-            LineSpeeds lines) {}
+            LineSpeeds lines, RollbackJobs rollbacks) {}
 
     /** The cluster as it is, for tests that need more than a view that is made up. */
     public ClusterView view(NodeIdentity identity) {
