@@ -32,6 +32,7 @@ final class RestoreProblems {
                                     new DataSize(rebuilt.totals().lostBytes()))
                             + " one answers 503; their names are in "
                             + restored.lostList().map(Object::toString).orElse("no file")
+ + (rebuilt.containers().stream().anyMatch(bucket -> bucket.protection().isPresent()) ? ". The count includes versions in the history, which clients do not see" : "")
                             + report.reach().formerOwners().stream().findFirst()
                                     .map(owner -> ". Those that a former owner had tiered can still be read: before you"
                                             + " overwrite or delete any, restore with --former-owner " + owner)
@@ -116,7 +117,7 @@ final class RestoreProblems {
                 + (how.fellBack() == 0
                         ? ""
                         : "; in " + Plural.count(how.fellBack(), "key")
-                                + ", a later write had not reached the target, and the earlier content is back");
+                                + ", the earlier content is back, because later writes had not reached the target");
     }
 
     /** What is worth knowing, and no loss. */

@@ -81,7 +81,7 @@ class ProtectionController {
                             + " periods");
         }
         return history.activity(find(bucket).bucket().ref(), first, period).stream()
-                .filter(row -> row.overwrites() + row.deletes() > 0)
+                .filter(row -> !row.by().equals(History.ROLLBACK))
                 .map(row -> new ProtectionAnswer.Activity(row.period(), row.by(),
                         row.first(), row.overwrites(), row.deletes()))
                 .toList();

@@ -102,6 +102,8 @@ class ProtectRoutesTest {
 
         PlanAnswer plan = plan(text("*", "{ target: cold }"));
         assertThat(plan.warnings().getFirst()).startsWith("protection copies 1 object (2.0 KiB) to target cold");
+        assertThat(plan(Map.of("text", text("*", "{ target: cold }").get("text") + "\nrules: [{ name: all, when: 'true', then: { tier: old } }]")).warnings())
+                .anyMatch(warning -> warning.startsWith("objects that rule \"all\" moves lose their copy in target cold"));
         apply(author, plan);
 
         assertThatThrownBy(() -> tier.routes().targets().remove("cold")).hasMessageContaining("policy safe protects");
@@ -110,6 +112,8 @@ class ProtectRoutesTest {
         operator.post("/v1/targets", Map.of("name", "deep", "type", "directory", "settings",
                 Map.of("path", folder.resolve("deep").toString(), "class", "DEEP_ARCHIVE")));
         assertThatThrownBy(() -> plan(text("*", "{ target: deep }"))).hasMessageContaining("class is an archive");
+        assertThatThrownBy(() -> operator.post("/v1/targets", Map.of("name", "cold", "type", "directory", "settings",
+                Map.of("class", "DEEP_ARCHIVE")))).hasMessageContainingAll("policy safe protects", "add another target");
     }
 
     @Test

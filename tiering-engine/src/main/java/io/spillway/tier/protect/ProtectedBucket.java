@@ -299,7 +299,11 @@ public final class ProtectedBucket {
     /** Returns why no recovery point was published. */
     private Optional<String> backUp(Target target) throws ObjectStoreException, CloudException, IOException {
         Instant time = ports.clock().instant();
-        Progress before = progress();
+        History.State state = ports.history().state(ref());
+        if (!state.target().equals(Optional.of(target.name()))) {
+            return Optional.empty();
+        }
+        Progress before = state.progress();
         if (before.recoveryPoint().isEmpty()) {
             namespace.make(target);
         }

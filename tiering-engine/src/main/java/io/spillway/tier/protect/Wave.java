@@ -37,7 +37,7 @@ public record Wave(Instant start, Instant last, String by, long overwrites, long
     private static final long MANY = 10_000;
     private static final int TIMES_USUAL = 3;
 
-    /** The latest wave, unless a rollback has followed it. */
+    /** The latest wave, unless rollbacks have undone much of it. */
     public static Optional<Wave> find(History history, ContainerRef bucket, History.State state, Instant now)
             throws ObjectStoreException {
         return state.since().isEmpty()
@@ -74,8 +74,9 @@ public record Wave(Instant start, Instant last, String by, long overwrites, long
                 wave = Optional.of(before.map(begun::plus).orElse(begun).plus(most));
             }
         }
-        return wave.filter(found -> activity.stream().noneMatch(row -> row.by().equals(History.ROLLBACK)
-                && !row.period().isBefore(found.last) && row.first().isAfter(found.start)));
+        // One key may have had several of its changes.
+        return wave.filter(found -> 4 * activity.stream().filter(row -> row.by().equals(History.ROLLBACK)
+                && !row.period().isBefore(found.last) && row.first().isAfter(found.start)).mapToLong(Wave::changes).sum() < found.overwrites + found.deletes);
     }
 
     private static long changes(Activity activity) {

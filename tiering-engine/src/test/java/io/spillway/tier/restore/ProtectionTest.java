@@ -118,17 +118,54 @@ class ProtectionTest extends ProtectedScenario {
     }
 
     @Test
+    void whatWasDeletedForAWriteThatDidNotArriveComesBack() throws Exception {
+        protect(BOTH);
+        for (String key : List.of("replaced", "moved", "deleted")) {
+            node.put(key, bytes(1, SMALL));
+        }
+        round();
+        node.delete("deleted");
+        var _ = moment();
+        node.delete("replaced");
+        var _ = moment();
+        node.put("replaced", bytes(2, SMALL));
+        node.put("moved-here", bytes(1, SMALL));
+        var _ = moment();
+        node.delete("moved");
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().problem()).isEmpty();
+
+        var _ = burnAndRestore(BOTH);
+        assertThat(node.list()).containsExactly("moved", "moved-here", "replaced");
+        assertThat(node.read("replaced")).isEqualTo(bytes(1, SMALL));
+        assertThat(node.read("moved")).isEqualTo(bytes(1, SMALL));
+    }
+
+    @Test
+    void anOldVersionThatWaitsLeavesNoRecoveryPoint() throws Exception {
+        node.put("old", bytes(1, SMALL));
+        history().configure(bucket, Duration.ofDays(7), Optional.of("cold"));
+        var _ = moment();
+        node.rename("old", "renamed");
+        node.directory().queue().seed(bucket);
+        assertThat(history().state(bucket).progress().oldest()).contains(Instant.EPOCH);
+
+        protect(BOTH, HELD);
+        node.put("held", bytes(1, SMALL));
+        round();
+        isCurrent();
+        refuseBackups();
+        protect(BOTH);
+        assertThat(node.candidate("held").hasCopy()).isTrue();
+        assertThat(recoveryPoint()).as("no backup knows its copy").isEmpty();
+    }
+
+    @Test
     void theRecoveryPointWaitsForTheBackupAndAnAlarmSaysWhy() throws Exception {
         protect(BOTH);
         var _ = moment();
         node.put("k", bytes(1, SMALL));
         Instant written = moment();
-        faults.onPut((store, key, source, condition, journal) -> {
-            if (key.value().contains("/backups/")) {
-                throw new CloudException.AccessDenied("no backups here");
-            }
-            return store.put(key, source, condition, journal);
-        });
+        refuseBackups();
         clock.advance(Duration.ofHours(3));
         round();
         assertThat(node.candidate("k").hasCopy()).isTrue();
@@ -278,5 +315,14 @@ class ProtectionTest extends ProtectedScenario {
         JobContract.await(() -> jobs.list().getFirst().state().isOver());
         assertThat(node.candidate("k").target()).isEmpty();
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+    }
+
+private void refuseBackups() {
+        faults.onPut((store, key, source, condition, journal) -> {
+            if (key.value().contains("/backups/")) {
+                throw new CloudException.AccessDenied("no backups here");
+            }
+            return store.put(key, source, condition, journal);
+        });
     }
 }

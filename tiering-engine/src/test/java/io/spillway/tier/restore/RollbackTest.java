@@ -1,13 +1,7 @@
 package io.spillway.tier.restore;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Random;
-import java.util.Set;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.history.History;
@@ -33,14 +27,20 @@ import io.spillway.tier.protect.Rollback;
 import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tier.protect.Wave;
 import io.spillway.tier.run.RunRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RollbackTest extends ProtectedScenario {
     private void tag(String key, String value) throws Exception {
@@ -172,6 +172,47 @@ class RollbackTest extends ProtectedScenario {
         assertThat(job.done().examples()).contains(new Rollback.Example(Action.SKIPPED, "a/2"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"in/", "done/"})
+    void aRenamedObjectGetsItsNameBackUnderEitherPrefix(String prefix) throws Exception {
+        protect(HISTORY);
+        node.put("in/x", bytes(1, 10));
+        Instant good = moment();
+        node.rename("in/x", "work/x");
+        node.rename("work/x", "done/x");
+        rollBack(good, prefix, () -> null);
+        assertThat(node.list()).containsExactly("in/x");
+    }
+
+    @Test
+    void aRollbackCanBeUndoneAfterAShortHistoryHasMovedOn() throws Exception {
+        protect("{ history: 10m }");
+        node.put("other", bytes(1, SMALL));
+        Instant empty = moment();
+        node.put("k", bytes(1, SMALL));
+        Instant undo = rollBack(empty).started().orElseThrow();
+        clock.advance(Duration.ofHours(1));
+        node.put("other", bytes(2, SMALL));
+        clock.advance(Duration.ofDays(6));
+        collectLocal();
+
+        assertThat(rollBack(undo).done().keys()).containsEntry(Action.RESTORE, 1L).containsEntry(Action.GONE, 1L);
+        assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
+    }
+
+    @Test
+    void aLockedVersionWithOtherMetadataIsCovered() throws Exception {
+        store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+        store().setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
+        putWithAttributes(node, "k", bytes(1, 10));
+        Map<String, String> before = contents();
+        Instant good = moment();
+        store().lock(node.context(), node.put("k", bytes(1, 10)).ref(),
+                new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON), Bypass.NONE);
+        rollBack(good);
+        assertThat(contents()).isEqualTo(before);
+    }
+
     @Test
     void lockedVersionsStayUnderACopyOrAMarker() throws Exception {
         store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
@@ -202,6 +243,7 @@ class RollbackTest extends ProtectedScenario {
         node.delete("k");
         store().deleteContainer(node.context(), TestNode.BUCKET);
         round();
+        var _ = node.engine().backUp("cold", _ -> {});
         clock.advance(Duration.ofDays(6));
         collectLocal();
         node.cluster().directory().driveOn();
@@ -278,6 +320,9 @@ class RollbackTest extends ProtectedScenario {
         assertThat(node.engine().alarms()).singleElement().extracting(Alarm::message).asString()
                 .contains("40 overwrites", wave.by(), "--to " + wave.before());
 
+        rollBack(wave.before(), "k39", () -> null);
+        round();
+        assertThat(node.engine().alarms()).as("after one file is back").hasSize(1);
         rollBack(wave.before());
         round();
         assertThat(contents()).isEqualTo(before);

@@ -37,6 +37,9 @@ final class HistoryCuts {
                     : "shortens %s from %s to %s".formatted(history, DurationText.written(before),
                             DurationText.written(after)));
         }
+        if (former.protect().lock() && !next.orElseThrow().protect().lock()) {
+            return Optional.of("stops locking " + history);
+        }
         return former.applies().outside(next.orElseThrow().applies())
                 .map(glob -> "may end " + history + " for buckets " + glob);
     }

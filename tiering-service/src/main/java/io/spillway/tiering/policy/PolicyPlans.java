@@ -161,6 +161,7 @@ public final class PolicyPlans implements AutoCloseable {
         List<String> warnings = new ArrayList<>(planned.change().plan().to()
                 .map(version -> policies.goingNowhere(version.policy())).orElse(List.of()));
         warnings.addAll(found.notices());
+        planned.change().plan().to().ifPresent(version -> warnings.addAll(unprotected(version.policy())));
         historyCut(planned).ifPresent(cut -> warnings.add("this " + cut
                 + ". Versions that are no longer covered are destroyed, so only an operator can apply it"));
         Buckets buckets = planned.change().basis().buckets();
@@ -201,6 +202,13 @@ public final class PolicyPlans implements AutoCloseable {
             }
         });
         return warnings;
+    }
+
+    private static List<String> unprotected(Policy policy) {
+        return policy.protect().target().stream().flatMap(target -> policy.rules().stream()
+                .filter(rule -> rule.then() instanceof Action.Tier tier && !tier.targets().contains(target))
+                .map(rule -> "objects that rule \"%s\" moves lose their copy in target %s, and count as protected by the rule's target. If that is not off-site, name both: tier: [%s, OTHER]"
+                        .formatted(rule.name(), target, target))).toList();
     }
 
     private List<String> unlocked(Policy policy, Buckets buckets) {

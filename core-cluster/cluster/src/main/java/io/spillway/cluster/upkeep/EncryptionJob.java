@@ -1,15 +1,8 @@
 package io.spillway.cluster.upkeep;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.Optional;
-import java.util.stream.Stream;
-
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -18,11 +11,15 @@ import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.engine.ChunkDirectory;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.store.VersionRewrites;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,9 +129,8 @@ public final class EncryptionJob {
     }
 
     private boolean isLocal(ContainerRef container, ObjectVersion version) throws ObjectStoreException {
-        return directory.metachunks(container, version.version(), 0, 1).stream()
-                .map(Metachunk::location).allMatch(
-                        location -> location instanceof Location.Local || location instanceof Location.Inline);
+        return directory.candidates().exact(container, version.head().key(), version.version())
+                .filter(found -> found.local() && found.tieredTo().isEmpty()).isPresent();
     }
 
 }

@@ -188,6 +188,7 @@ public final class TargetAdministration {
         TargetRateLimit pace = TargetRateLimit
                 .of(records.find(given.name()).map(TargetRecord::settings).orElse(Map.of()))
                 .with(TargetRateLimit.among(wanted.settings()));
+        use.requireFitClass(given.name(), request.setting(TargetOptions.CLASS).orElse(""));
         Layout layout = request.layout();
         Encryption encryption = request.encryption(provider.encryptsByDefault() ? Encryption.ON : Encryption.OFF);
         Map<String, String> place = settings(provider, request);

@@ -1,17 +1,10 @@
 package io.spillway.tiering.target.admin;
 
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.text.Plural;
@@ -28,7 +21,15 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.engine.DirectoryStream;
 import io.spillway.tier.target.Targets;
+import io.spillway.tiering.TierException;
 import io.spillway.tiering.policy.PolicyRegistry;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Finds the policies, objects and open work that still refer to a target. */
 public record TargetReferences(PolicyRegistry policies, Candidates candidates, RemoteObjects remote,
@@ -60,9 +61,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     private List<String> pointing(String target, boolean targetIsLost) throws ObjectStoreException {
         List<String> uses = new ArrayList<>();
         policies.movingTo(target).forEach(policy -> uses.add("policy " + policy
-                + (policies.newest(policy).flatMap(version -> version.policy().protect().target())
-                        .equals(Optional.of(target))
-                                ? " protects its buckets there (change its \"protect\" first)"
+                + (protects(policy, target) ? " protects its buckets there (change its \"protect\" first)"
                                 : " has a rule that moves objects there (change the rule first)")));
         long objects = 0;
         long paired = 0;
@@ -108,6 +107,19 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
                     + " on the way there, or away from it with the final verification still to come (wait for that)");
         }
         return uses;
+    }
+
+    private boolean protects(String policy, String target) {
+        return policies.newest(policy).flatMap(version -> version.policy().protect().target()).equals(Optional.of(target));
+    }
+
+    /** @throws TierException if the class would make protecting copies unreadable for hours */
+    void requireFitClass(String target, String storageClass) throws TierException {
+        Optional<String> policy = policies.movingTo(target).stream().filter(name -> protects(name, target)).findFirst();
+        if (policy.isPresent() && ObjectStat.isArchive(storageClass)) {
+            throw new TierException("policy " + policy.get() + " protects its buckets to target " + target
+                    + ", so its class cannot be an archive; add another target for " + storageClass);
+        }
     }
 
     /** Some of the remote objects that versions need in a target. */

@@ -220,6 +220,8 @@ final class ContainerApplier {
         Header header = tx.header();
         if (header.state == Header.State.CLOSED) {
             Backups.stay(tx);
+            // The target's list of buckets may say that this one is deleted.
+            ProtectionRow.withdrawPoint(tx);
             header.state = command.following() ? Header.State.FOLLOWING : Header.State.OPEN;
             if (!command.following()) {
                 tx.recordSettings();

@@ -153,7 +153,7 @@ public final class ContainerRefit {
                 case GOES -> close(tx, manner.graces());
             };
             Optional<Rebuilt.Protected> protection = fate == Fate.STAYS
-                    ? Rollbacks.fallBack(tx, manner.volumes(), made)
+                    ? Fallback.apply(tx, manner.volumes(), made)
                     : Optional.empty();
             header.counted = header.lastChange;
             header.store(file);

@@ -109,8 +109,8 @@ final class HistoryBatches {
             return false;
         }
         Batch batch = found.get();
-        boolean isNeeded = tx.header().state == Header.State.OPEN && tx.passed() < batch.until + MAX_DELAY
-                && UnprotectedTable.oldest(tx.file()).filter(time -> time > 0 && time <= batch.last).isPresent();
+        boolean isAwaited = UnprotectedTable.oldest(tx.file()).filter(time -> time > 0 && time <= batch.last).isPresent();
+        boolean isNeeded = isAwaited && tx.header().state == Header.State.OPEN && tx.passed() < batch.until + MAX_DELAY;
         long left = Math.max(batch.last + keep - tx.passed(), isNeeded ? RETRY : 0);
         if (left > 0) {
             batch.store(tx);
@@ -118,7 +118,11 @@ final class HistoryBatches {
             return true;
         }
         tx.file().update("DELETE FROM history_batch WHERE id=?", id);
-        protection.since(batch.last).store(tx);
+        // What a rollback has set aside outlives a short history. Its undo stays in reach, for the keys that have not changed since.
+        if (isAwaited || tx.file().one("SELECT 1 FROM history_batch WHERE id<? AND until>? LIMIT 1", _ -> true, id,
+                Math.max(batch.until, tx.now()) + RETRY).isEmpty()) {
+            protection.since(batch.last).store(tx);
+        }
         return false;
     }
 

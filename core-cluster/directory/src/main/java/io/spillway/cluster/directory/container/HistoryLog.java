@@ -1,17 +1,10 @@
 package io.spillway.cluster.directory.container;
 
-import java.sql.SQLException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Supplier;
-
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.Tags;
@@ -20,6 +13,13 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +44,8 @@ final class HistoryLog {
     private static final long MINUTE = 60_000;
     /** More than a second of writes adds. */
     private static final long TRIMMED_AT_ONCE = 20_000;
+    /** More than lie between the two halves of a rename, which one command logs. */
+    private static final long EVENTS_OF_A_RENAME = 10_000;
     /** Waves are judged by the days before, even if the history is shorter. */
     private static final long MIN_ACTIVITY = Duration.ofDays(8).toMillis();
 
@@ -96,7 +98,9 @@ final class HistoryLog {
         switch (kind) {
             case PUT -> {
                 append(tx, row, Kind.ADDED, null);
-                UnprotectedTable.add(tx, row, tx.date().toEpochMilli());
+                // A rename or a rollback may bring an old version behind the seed's position.
+                boolean mayBeOld = ProtectionRow.of(tx).seed() != null && tx.origin().way() != Origin.Way.DIRECT;
+                UnprotectedTable.add(tx, row, mayBeOld ? 0 : tx.date().toEpochMilli());
                 count(tx, replaces ? 1 : 0, 0);
             }
             case MARKER -> {
@@ -175,6 +179,33 @@ final class HistoryLog {
         return !exists(file)
                 ? List.of()
                 : file.all("SELECT * FROM history WHERE key=? AND time>? ORDER BY seq", Event::read, key, time);
+    }
+
+    /** The keys that have changed at a time or later. */
+    static List<ObjectKey> keysSince(Database file, long time) {
+        return file.all("""
+                SELECT DISTINCT key FROM history NOT INDEXED
+                WHERE seq>coalesce((SELECT seq FROM history WHERE time<? ORDER BY seq DESC LIMIT 1), 0)""",
+                row -> Ids.key(row.bytes(1)), time);
+    }
+
+    /** The other key that a renamed version had at a time. Empty if it did not exist then. */
+    static Optional<ObjectKey> keyAt(Database file, VersionRow row, long time) {
+        for (byte[] key = row.utf8();;) {
+            Optional<Event> first = file.one(
+                    "SELECT * FROM history WHERE key=? AND version=? AND kind<>2 AND time>? ORDER BY seq LIMIT 1",
+                    Event::read, key, row.raw(), time);
+            if (first.filter(event -> event.kind == Kind.REMOVED).isPresent()) {
+                return Optional.of(Ids.key(key));
+            }
+            Optional<Event> left = first.flatMap(added -> file.one(
+                    "SELECT * FROM history WHERE seq<?1 AND seq>?1-?2 AND version=?3 AND kind=1 AND time>?4 ORDER BY seq DESC LIMIT 1",
+                    Event::read, added.seq, EVENTS_OF_A_RENAME, row.raw(), time));
+            if (left.isEmpty()) {
+                return Optional.empty();
+            }
+            key = left.get().key;
+        }
     }
 
     /** What a version's metadata was at a time, if it has been edited since, under any key. */

@@ -27,10 +27,11 @@ import io.spillway.cluster.directory.sqlite.Database;
  * @param gone whether a version that it had no longer exists
  * @param then its latest version or delete marker at that moment
  * @param edit what that version's metadata was, if it differs now
+ * @param copied whether the current version is another one with the same content and metadata
  * @param position of the last change by a client
  */
 record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, boolean gone, Optional<VersionRow> then,
-        Optional<VersionRow> current, Optional<HistoryLog.Editable> edit, long position) {
+        Optional<VersionRow> current, Optional<HistoryLog.Editable> edit, boolean copied, long position) {
     private static final int PAGE = 16;
 
     /** @param logged whether the log has every change since that moment */
@@ -78,10 +79,20 @@ record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, 
         Comparator<VersionRow> byStamp = Comparator.comparingLong(row -> row.value().stamp());
         missing.sort(byStamp);
         Optional<VersionRow> then = Stream.concat(stays.stream(), missing.stream()).max(byStamp);
-        return new KeyAsOf(key, List.copyOf(extra.values()), missing, gone, then, current,
-                then.filter(row -> !row.isMarker()).flatMap(row -> HistoryLog.editableAt(file, row.raw(), moment)
-                        .filter(before -> !before.equals(HistoryLog.Editable.of(file, row)))),
-                position);
+        Optional<VersionRow> object = then.filter(row -> !row.isMarker());
+        Optional<HistoryLog.Editable> edit = object.flatMap(row -> HistoryLog.editableAt(file, row.raw(), moment)
+                .filter(before -> !before.equals(HistoryLog.Editable.of(file, row))));
+        return new KeyAsOf(key, List.copyOf(extra.values()), missing, gone, then, current, edit,
+                !extra.isEmpty() && current.isPresent() && object.isPresent() && isCopy(file, current.get(), object.get(), edit), position);
+    }
+
+    private static boolean isCopy(Database file, VersionRow now, VersionRow old, Optional<HistoryLog.Editable> edit) {
+        if (old.size() != now.size() || !old.digest().equals(now.digest()) || !old.value().etag().equals(now.value().etag())) {
+            return false;
+        }
+        HistoryLog.Editable is = HistoryLog.Editable.of(file, now);
+        HistoryLog.Editable was = edit.orElseGet(() -> HistoryLog.Editable.of(file, old));
+        return is.attributes().equals(was.attributes()) && is.tags().equals(was.tags());
     }
 
     /** An import gives a version an earlier date than its id has. */
@@ -103,7 +114,7 @@ record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, 
                 .anyMatch(row -> then.filter(old -> old.value().stamp() > row.value().stamp()).isEmpty());
         boolean same = current.map(VersionRow::version).equals(object().map(VersionRow::version));
         if (covered && object().isPresent()) {
-            return isCopied() && missing.isEmpty() ? Optional.empty() : Optional.of(Action.COPY);
+            return copied && missing.isEmpty() ? Optional.empty() : Optional.of(Action.COPY);
         }
         if (same && edit.isEmpty()) {
             // A marker that hides a locked version stays with it.
@@ -113,13 +124,6 @@ record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, 
                             : Optional.of(Action.VERSIONS);
         }
         return Optional.of(object().isEmpty() ? Action.REMOVE : current.isEmpty() ? Action.RESTORE : Action.REVERT);
-    }
-
-    private boolean isCopied() {
-        return current
-                .filter(now -> object().filter(old -> old.size() == now.size() && old.digest().equals(now.digest())
-                        && old.value().etag().equals(now.value().etag())).isPresent())
-                .isPresent();
     }
 
     Step step(Action action) {

@@ -124,7 +124,7 @@ final class ObjectCommands {
         ObjectHead head = command.commit().head();
         ObjectHead plain = head.with(head.key(), Envelope.replace(head.attributes(), Optional.empty()));
         Optional<VersionRow> found = current(tx, head.key()).filter(row -> row.version().equals(command.expected())
-                && !row.value().named() && row.value().placement() == VersionRow.Placement.LOCAL
+                && !row.value().named() && (row.value().placement() == VersionRow.Placement.LOCAL || isCopied(tx, row))
                 && VersionTable.whole(tx.file(), row).head().equals(plain));
         if (found.isEmpty() || tx.header().versioning == Versioning.ENABLED) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
@@ -139,6 +139,10 @@ final class ObjectCommands {
                     made.value(), made.shelf()).update(tx);
         }
         return outcome;
+    }
+
+    private static boolean isCopied(Transaction tx, VersionRow row) {
+        return ProtectionRow.of(tx).exists() && row.value().placement() == VersionRow.Placement.BOTH && !IntentTable.hasOpen(tx.file(), row.version());
     }
 
     static Outcome importMarker(Transaction tx, ObjectCommand.ImportMarker command) {

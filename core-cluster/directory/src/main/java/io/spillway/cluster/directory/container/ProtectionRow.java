@@ -88,6 +88,13 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         return new ProtectionRow(target, keep, formerKeep, formerUntil, since, time, last, seed);
     }
 
+    /** For when the last backup no longer suffices for any point. */
+    static void withdrawPoint(Transaction tx) {
+        if (of(tx).point != null) {
+            of(tx).published(null, null).store(tx);
+        }
+    }
+
     static Outcome configure(Transaction tx, HistoryCommand.ConfigureProtection command) {
         ProtectionRow old = of(tx);
         long keep = command.keep().toMillis();

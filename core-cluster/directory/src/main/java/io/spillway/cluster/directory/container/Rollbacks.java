@@ -1,40 +1,32 @@
 package io.spillway.cluster.directory.container;
 
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Predicate;
-
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.history.History.Step;
-import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
-import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.container.VersionRow.Placement;
 import io.spillway.cluster.directory.container.VersionRow.Shelf;
 import io.spillway.cluster.directory.sqlite.RuleBrokenException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
 final class Rollbacks {
     /** A rollback can be undone for so long, even if the history is shorter or off. */
     private static final long UNDO = Expiry.KEPT.toMillis();
-    /** A version whose volumes did not come with a restore is kept for so long, since they may turn up. */
-    private static final long VOLUMES_MAY_RETURN = Duration.ofDays(30).toMillis();
     /** What a rule had expired is exempt from rules for so long, as after an undelete. */
     private static final Duration EXEMPT = Duration.ofDays(30);
-    private static final int PAGE = 500;
+    
 
     private Rollbacks() {}
 
@@ -49,7 +41,6 @@ final class Rollbacks {
         if (!protection.exists()) {
             protection.since(0).store(tx);
         }
-        HistoryLog.note(tx, 0, 0);
         List<Step> steps = new ArrayList<>();
         for (HistoryCommand.RollBack.Key key : command.keys()) {
             KeyAsOf state = KeyAsOf.of(tx.file(), key.key(), moment, logged);
@@ -57,15 +48,18 @@ final class Rollbacks {
                     .map(action -> state.position() > command.position() ? Action.SKIPPED : action)
                     .ifPresent(action -> {
                         if (action != Action.SKIPPED && action != Action.GONE) {
-                            rollBack(tx, state, key.marker(), UNDO);
+                            List<Step> renamed = logged ? renameBack(tx, state, moment) : List.of();
+                            steps.addAll(renamed);
+                            rollBack(tx, renamed.isEmpty() ? state : KeyAsOf.of(tx.file(), key.key(), moment, true), key.marker(), UNDO);
                         }
                         steps.add(state.step(action));
                     });
         }
+        HistoryLog.note(tx, (int) steps.stream().filter(step -> step.action() != Action.SKIPPED && step.action() != Action.GONE).count(), 0);
         return new Outcome.RolledBack(steps);
     }
 
-    private static void rollBack(Transaction tx, KeyAsOf state, VersionId marker, long keep) {
+    static void rollBack(Transaction tx, KeyAsOf state, VersionId marker, long keep) {
         for (VersionRow row : state.extra()) {
             if (!row.value().lock().holds(tx)) {
                 HistoryBatches.setAside(tx, row, keep);
@@ -133,50 +127,21 @@ final class Rollbacks {
     }
 
     /**
-     * After a restore, a key whose current version never reached the target returns to its last version that did. A key that had none
-     * keeps the lost one, so that it is listed as lost.
+     * Gives versions that were renamed to a key their former names, which may lie outside the keys of the rollback. A name that has been
+     * taken since stays as it is.
      */
-    static Optional<Rebuilt.Protected> fallBack(Transaction restore, VolumesAtHand volumes, Instant made) {
-        Transaction tx = restore.by(HistoryLog.ROLLBACK);
-        ProtectionRow protection = ProtectionRow.of(tx);
-        if (protection.target() == null) {
-            return Optional.empty();
-        }
-        long complete = protection.seed() != null
-                ? 0
-                : Math.min(made.toEpochMilli(), UnprotectedTable.oldest(tx.file()).orElse(Long.MAX_VALUE) - 1);
-        long fellBack = 0;
-        protection.published(null, null).store(tx);
-        Predicate<VersionRow> isLost = row -> row.value().placement() == Placement.LOCAL
-                && ContainerRefit.isLost(tx.file(), row.raw(), volumes);
-        List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0], PAGE);
-        while (!page.isEmpty()) {
-            for (UnprotectedTable.Entry entry : page) {
-                Optional<VersionRow> lost = entry.row(tx.file()).filter(isLost);
-                lost.ifPresent(_ -> entry.store(tx, "REPLACE", Standing.LOST));
-                Optional<KeyAsOf> earlier = lost.filter(row -> row.current() && entry.time() > protection.since())
-                        .flatMap(row -> lastReadable(tx, row.key(), protection.since(), isLost));
-                if (earlier.isPresent()) {
-                    rollBack(tx, earlier.get(), VersionId.NULL, VOLUMES_MAY_RETURN);
-                    fellBack++;
-                }
+    private static List<Step> renameBack(Transaction tx, KeyAsOf state, long moment) {
+        List<Step> steps = new ArrayList<>();
+        for (VersionRow row : state.extra()) {
+            if (!row.value().lock().holds(tx) && Renames.find(tx.file(), row.version()).isPresent()) {
+                HistoryLog.keyAt(tx.file(), row, moment).map(key -> KeyAsOf.of(tx.file(), key, moment, true))
+                        .filter(former -> former.extra().isEmpty() && !former.gone() && former.object().isPresent())
+                        .ifPresent(former -> {
+                            rollBack(tx, former, VersionId.NULL, UNDO);
+                            steps.add(former.step(Action.RESTORE));
+                        });
             }
-            page = UnprotectedTable.page(tx.file(), Standing.WAITING, page.getLast().time(), page.getLast().version(),
-                    PAGE);
         }
-        return Optional.of(new Rebuilt.Protected(
-                Optional.of(complete).filter(time -> time > 0).map(Instant::ofEpochMilli), fellBack));
-    }
-
-    private static Optional<KeyAsOf> lastReadable(Transaction tx, ObjectKey key, long since,
-            Predicate<VersionRow> isLost) {
-        return HistoryLog.after(tx.file(), key.utf8(), since).reversed().stream().map(event -> event.time() - 1)
-                .distinct()
-                .map(moment -> KeyAsOf.of(tx.file(), key, moment, true))
-                .filter(state -> state.object().filter(isLost).isEmpty()).findFirst()
-                // It takes no version away from another key, and hides no locked one.
-                .filter(state -> !state.gone() && state.object().isPresent()
-                        && state.missing().stream().allMatch(row -> row.shelf() instanceof Shelf.Expired)
-                        && state.extra().stream().noneMatch(row -> row.value().lock().holds(tx)));
+        return steps;
     }
 }

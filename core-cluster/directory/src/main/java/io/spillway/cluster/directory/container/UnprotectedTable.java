@@ -40,6 +40,9 @@ final class UnprotectedTable {
         void store(Transaction tx, String verb, Standing standing) {
             tx.file().updateChecked(verb + " INTO unprotected VALUES (?,?,?,?,?,?)", version, key, size, time,
                     standing.ordinal());
+            if (time == 0 && standing == Standing.WAITING) {
+                ProtectionRow.withdrawPoint(tx);
+            }
         }
 
         Optional<VersionRow> row(Database file) {
@@ -93,7 +96,7 @@ final class UnprotectedTable {
         for (VersionId version : command.versions()) {
             tx.file().one("SELECT * FROM unprotected WHERE version=?", Entry::read, Ids.raw(version))
                     .map(entry -> command.standing() == Standing.WAITING
-                            ? new Entry(entry.version, entry.key, entry.size, tx.date().toEpochMilli())
+                            ? new Entry(entry.version, entry.key, entry.size, 0)
                             : entry)
                     .ifPresent(entry -> entry.store(tx, "REPLACE", command.standing()));
         }

@@ -1,15 +1,10 @@
 package io.spillway.cluster.directory.engine;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-
 import io.spillway.cluster.api.account.BucketUsage;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.directory.ContainerEntries;
@@ -18,6 +13,11 @@ import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.SharedState;
 import io.spillway.cluster.directory.VersionRows;
 import io.spillway.cluster.directory.WriteId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** The directory for repair, scrubbing and other jobs that walk stored data. */
 public interface ChunkDirectory extends SharedState, ContainerEntries, VersionRows {
@@ -38,6 +38,8 @@ public interface ChunkDirectory extends SharedState, ContainerEntries, VersionRo
     ContainerBackups backups();
 
     RemoteObjects remoteObjects();
+
+    Candidates candidates();
 
     /**
      * Metachunks of a container with chunk files, behind this one.

@@ -1,0 +1,89 @@
+package io.spillway.cluster.directory.container;
+
+import io.spillway.cluster.api.history.ProtectionQueue.Standing;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.directory.container.VersionRow.Placement;
+import io.spillway.cluster.directory.container.VersionRow.Shelf;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes the most of a restored file that names writes whose data never reached the target. A key whose current version is lost returns to
+ * its last readable one. A key that was deleted after such a write comes back, because the two may have been a move. A lost key without
+ * an earlier version stays, so that it is listed as lost.
+ */
+final class Fallback {
+    /** A version whose volumes did not come with a restore is kept for so long, since they may turn up. */
+    private static final long VOLUMES_MAY_RETURN = Duration.ofDays(30).toMillis();
+    /** A delete this shortly before a write to its key counts as a part of the overwrite. */
+    private static final long REPLACING = Duration.ofMinutes(10).toMillis();
+    private static final int PAGE = 500;
+
+    private final Transaction tx;
+    private final VolumesAtHand volumes;
+
+    private Fallback(Transaction tx, VolumesAtHand volumes) {
+        this.tx = tx;
+        this.volumes = volumes;
+    }
+
+    /** @param made when the backup was made */
+    static Optional<Rebuilt.Protected> apply(Transaction restore, VolumesAtHand volumes, Instant made) {
+        Transaction tx = restore.by(HistoryLog.ROLLBACK);
+        ProtectionRow protection = ProtectionRow.of(tx);
+        if (protection.target() == null) {
+            return Optional.empty();
+        }
+        long point = Math.min(made.toEpochMilli(), UnprotectedTable.oldest(tx.file()).orElse(Long.MAX_VALUE) - 1);
+        protection.published(null, null).store(tx);
+        var fallback = new Fallback(tx, volumes);
+        long first = fallback.markLost();
+        long keys = 0;
+        for (ObjectKey key : HistoryLog.keysSince(tx.file(), first)) {
+            keys += fallback.fallBack(key, first, protection.since()) ? 1 : 0;
+        }
+        return Optional.of(new Rebuilt.Protected(
+                Optional.of(Instant.ofEpochMilli(point)).filter(_ -> point > 0 && protection.seed() == null), keys));
+    }
+
+    private boolean isLost(VersionRow row) {
+        return row.value().placement() == Placement.LOCAL && ContainerRefit.isLost(tx.file(), row.raw(), volumes);
+    }
+
+    /** Returns the time of the first write that is lost, apart from those before the protection. */
+    private long markLost() {
+        long first = Long.MAX_VALUE;
+        List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0], PAGE);
+        while (!page.isEmpty()) {
+            for (UnprotectedTable.Entry entry : page) {
+                if (entry.row(tx.file()).filter(this::isLost).isPresent()) {
+                    entry.store(tx, "REPLACE", Standing.LOST);
+                    first = entry.time() > 0 ? Math.min(first, entry.time()) : first;
+                }
+            }
+            page = UnprotectedTable.page(tx.file(), Standing.WAITING, page.getLast().time(), page.getLast().version(), PAGE);
+        }
+        return first;
+    }
+
+    private boolean fallBack(ObjectKey key, long first, long since) {
+        Optional<VersionRow> current = VersionTable.narrow(tx.file(), key, null);
+        if (current.isPresent() && !isLost(current.get())) {
+            return false;
+        }
+        long from = Math.max(since, first - 1 - (current.isPresent() ? REPLACING : 0));
+        Optional<KeyAsOf> earlier = HistoryLog.after(tx.file(), key.utf8(), from).reversed().stream()
+                .map(event -> event.time() - 1).distinct().map(moment -> KeyAsOf.of(tx.file(), key, moment, true))
+                .filter(state -> state.object().filter(row -> !isLost(row)).isPresent()).findFirst()
+                // It takes no version away from another key, and hides no locked one.
+                .filter(state -> !state.gone()
+                        && state.missing().stream().allMatch(row -> row.shelf() instanceof Shelf.Expired)
+                        && state.extra().stream().noneMatch(row -> row.value().lock().holds(tx)));
+        earlier.ifPresent(state -> Rollbacks.rollBack(tx, state, VersionId.NULL, VOLUMES_MAY_RETURN));
+        return earlier.isPresent();
+    }
+}
