@@ -32,7 +32,9 @@ final class RestoreProblems {
                                     new DataSize(rebuilt.totals().lostBytes()))
                             + " one answers 503; their names are in "
                             + restored.lostList().map(Object::toString).orElse("no file")
- + (rebuilt.containers().stream().anyMatch(bucket -> bucket.protection().isPresent()) ? ". The count includes versions in the history, which clients do not see" : "")
+                            + (rebuilt.containers().stream().anyMatch(bucket -> bucket.protection().isPresent())
+                                    ? ". The count includes versions in the history, which clients do not see"
+                                    : "")
                             + report.reach().formerOwners().stream().findFirst()
                                     .map(owner -> ". Those that a former owner had tiered can still be read: before you"
                                             + " overwrite or delete any, restore with --former-owner " + owner)

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 
 import io.spillway.admin.AdminClient;
@@ -29,6 +30,7 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tier.target.Targets.Evacuation;
 import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.status.TierStatistics;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,8 +104,12 @@ class ProtectRoutesTest {
 
         PlanAnswer plan = plan(text("*", "{ target: cold }"));
         assertThat(plan.warnings().getFirst()).startsWith("protection copies 1 object (2.0 KiB) to target cold");
-        assertThat(plan(Map.of("text", text("*", "{ target: cold }").get("text") + "\nrules: [{ name: all, when: 'true', then: { tier: old } }]")).warnings())
-                .anyMatch(warning -> warning.startsWith("objects that rule \"all\" moves lose their copy in target cold"));
+        assertThat(plan(Map.of("text",
+                text("*", "{ target: cold }").get("text")
+                        + "\nrules: [{ name: all, when: 'true', then: { tier: old } }]"))
+                .warnings())
+                .anyMatch(warning -> warning
+                        .startsWith("objects that rule \"all\" moves lose their copy in target cold"));
         apply(author, plan);
 
         assertThatThrownBy(() -> tier.routes().targets().remove("cold")).hasMessageContaining("policy safe protects");
@@ -113,7 +119,23 @@ class ProtectRoutesTest {
                 Map.of("path", folder.resolve("deep").toString(), "class", "DEEP_ARCHIVE")));
         assertThatThrownBy(() -> plan(text("*", "{ target: deep }"))).hasMessageContaining("class is an archive");
         assertThatThrownBy(() -> operator.post("/v1/targets", Map.of("name", "cold", "type", "directory", "settings",
-                Map.of("class", "DEEP_ARCHIVE")))).hasMessageContainingAll("policy safe protects", "add another target");
+                Map.of("class", "DEEP_ARCHIVE"))))
+                .hasMessageContainingAll("policy safe protects", "add another target");
+    }
+
+    @Test
+    void theCountsOfATargetIncludeProtectingCopies() throws Exception {
+        addTarget("cold");
+        byte[] noise = new byte[20_000];
+        new Random(1).nextBytes(noise);
+        tier.put("raw-1", "a", noise);
+        apply(author, plan(text("*", "{ target: cold }")));
+        tier.routes().engine().protector().roundNow();
+
+        TierStatistics.InTarget there = tier.routes().census().recent(Optional.empty()).of("cold");
+        assertThat(there.objects()).isOne();
+        assertThat(there.bytes()).isBetween(20_000L, 21_000L);
+        assertThat(there.bytesOnlyThere()).isZero();
     }
 
     @Test

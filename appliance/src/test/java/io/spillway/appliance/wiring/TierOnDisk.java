@@ -103,6 +103,7 @@ import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.ObjectHistory;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.target.LineSpeeds;
+import io.spillway.tiering.target.admin.EvacuationJobs;
 import io.spillway.tiering.target.admin.Evacuations;
 import io.spillway.tiering.target.admin.KeyRotation;
 import io.spillway.tiering.target.admin.TargetAdministration;
@@ -238,7 +239,8 @@ public final class TierOnDisk implements AutoCloseable {
                 beans.getBean(AccountKeys.class), beans.getBean(KeyRotation.class), beans.getBean(Webhooks.class),
                 beans.getBean(Alerts.class),
                 beans.getBean(TransferRequests.class), beans.getBean(TransferActivity.class),
-                beans.getBean(LineSpeeds.class), beans.getBean(RollbackJobs.class));
+                beans.getBean(LineSpeeds.class), beans.getBean(RollbackJobs.class),
+                beans.getBean(EvacuationJobs.class));
     }
 
     /** What the routes of the tier ask. */
@@ -251,7 +253,7 @@ public final class TierOnDisk implements AutoCloseable {
             TierStatistics census, CostEstimates bills, PriceCatalog prices, Insights insights, AccountKeys keys,
             KeyRotation encryption,
             Webhooks webhooks, Alerts alerts, TransferRequests transfers, TransferActivity activity,
-            LineSpeeds lines, RollbackJobs rollbacks) {}
+            LineSpeeds lines, RollbackJobs rollbacks, EvacuationJobs emptying) {}
 
     /** The cluster as it is, for tests that need more than a view that is made up. */
     public ClusterView view(NodeIdentity identity) {

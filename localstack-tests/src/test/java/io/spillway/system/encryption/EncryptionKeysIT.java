@@ -198,6 +198,33 @@ class EncryptionKeysIT {
 
     @Test
     @Tag("faults")
+    void anObjectWithAProtectingCopyIsEncryptedAndCopiedAgain() throws Exception {
+        Launch launch = Launch.on(folder.resolve("data"));
+        try (Site site = new Site(launch).withBucket()) {
+            site.put("copied", 300_000, PLAIN);
+            site.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
+            site.ask("policy", "apply", "--yes", Files.writeString(folder.resolve("safe.yaml"), """
+                    apiVersion: spillway/v1
+                    policy: safe
+                    applies: { containers: ["*"] }
+                    protect: { target: cold, every: 10s }
+                    """));
+            awaitProtection(site);
+        }
+        try (Site site = new Site(launch.with("encryption.always=yes", "encryption.existing=yes"))) {
+            Poll.awaitThat("the job", Site.SOON, () -> site.head("copied", PLAIN).serverSideEncryption() != null);
+            site.assertText("copied", 300_000, PLAIN);
+            awaitProtection(site);
+        }
+    }
+
+    private static void awaitProtection(Site site) throws Exception {
+        Poll.awaitThat("a recovery point", Site.SOON,
+                () -> site.run("bucket", "protection", BUCKET).out().contains("\"current\""));
+    }
+
+    @Test
+    @Tag("faults")
     void theMasterKeyDoesNotRestoreOnceThereAreLaterKeys() throws Exception {
         Path plain = folder.resolve("plain");
         try (Site site = new Site(Site.on(folder.resolve("old"))).withBucket()) {

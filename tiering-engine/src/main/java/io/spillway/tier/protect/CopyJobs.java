@@ -177,7 +177,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     /** Returns how many copies stay, because the local bytes are not intact. */
     private long cleanUp(ContainerRef bucket, List<Candidate> page) throws ObjectStoreException {
         List<Generation> copied = page.stream().filter(Candidate::hasCopy).map(Candidate::generation).toList();
-        return copied.size() - dropIfIntact(ports.chunks(), ports.queue(), bucket, copied).size();
+        return (long) copied.size() - dropIfIntact(ports.chunks(), ports.queue(), bucket, copied).size();
     }
 
     /** Gives up the copies of those versions whose local bytes are intact, and returns them. */

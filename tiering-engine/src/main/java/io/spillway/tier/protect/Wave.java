@@ -76,7 +76,8 @@ public record Wave(Instant start, Instant last, String by, long overwrites, long
         }
         // One key may have had several of its changes.
         return wave.filter(found -> 4 * activity.stream().filter(row -> row.by().equals(History.ROLLBACK)
-                && !row.period().isBefore(found.last) && row.first().isAfter(found.start)).mapToLong(Wave::changes).sum() < found.overwrites + found.deletes);
+                && !row.period().isBefore(found.last) && row.first().isAfter(found.start)).mapToLong(Wave::changes)
+                .sum() < found.overwrites + found.deletes);
     }
 
     private static long changes(Activity activity) {

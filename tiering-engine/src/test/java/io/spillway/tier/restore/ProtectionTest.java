@@ -255,7 +255,7 @@ class ProtectionTest extends ProtectedScenario {
         node.put("k", bytes(1, SMALL));
         round();
         Files.delete(files("target", ".pack.object").getFirst());
-        node.engine().auditor().ask("cold").orElseThrow();
+        var _ = node.engine().auditor().ask("cold").orElseThrow();
         node.engine().auditor().look();
         assertThat(recoveryPoint()).isEmpty();
 
@@ -317,7 +317,7 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
     }
 
-private void refuseBackups() {
+    private void refuseBackups() {
         faults.onPut((store, key, source, condition, journal) -> {
             if (key.value().contains("/backups/")) {
                 throw new CloudException.AccessDenied("no backups here");

@@ -1,7 +1,13 @@
 package io.spillway.tier.restore;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.history.History;
@@ -27,20 +33,15 @@ import io.spillway.tier.protect.Rollback;
 import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tier.protect.Wave;
 import io.spillway.tier.run.RunRequest;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class RollbackTest extends ProtectedScenario {
     private void tag(String key, String value) throws Exception {

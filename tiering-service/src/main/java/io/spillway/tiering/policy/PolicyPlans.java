@@ -208,7 +208,8 @@ public final class PolicyPlans implements AutoCloseable {
         return policy.protect().target().stream().flatMap(target -> policy.rules().stream()
                 .filter(rule -> rule.then() instanceof Action.Tier tier && !tier.targets().contains(target))
                 .map(rule -> "objects that rule \"%s\" moves lose their copy in target %s, and count as protected by the rule's target. If that is not off-site, name both: tier: [%s, OTHER]"
-                        .formatted(rule.name(), target, target))).toList();
+                        .formatted(rule.name(), target, target)))
+                .toList();
     }
 
     private List<String> unlocked(Policy policy, Buckets buckets) {

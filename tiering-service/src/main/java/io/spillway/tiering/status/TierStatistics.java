@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -68,6 +69,7 @@ public final class TierStatistics {
     private final Candidates candidates;
     private final Transitions transitions;
     private final RemoteObjects remote;
+    private final History history;
     private final ContainerBackups backups;
     private final AccountKeys keys;
     private final Lost lost;
@@ -90,6 +92,7 @@ public final class TierStatistics {
         this.candidates = directory.candidates();
         this.transitions = directory.transitions();
         this.remote = directory.objects();
+        this.history = directory.history();
         this.clock = clock;
     }
 
@@ -115,7 +118,7 @@ public final class TierStatistics {
         }
     }
 
-    /** An account's objects in a target or pair, by the policy that moved them; that is empty for a manual move. */
+    /** An account's objects in a target or pair, by the policy that moved them; that is empty for a manual move and a protecting copy. */
     public record Share(AccountName account, String target, String policy) {}
 
     /**
@@ -306,12 +309,32 @@ public final class TierStatistics {
                     ? List.of()
                     : transitions.cohorts(container, cohorts.getLast().number(), COHORTS);
         }
+        Map<String, RemoteObjects.Amount> live = new HashMap<>();
         List<RemoteObjects.Held> packs = remote.page(container, 0, RemoteObjects.PAGE);
         while (!packs.isEmpty()) {
+            packs.stream().filter(pack -> pack.versions() > 0).forEach(pack -> live.merge(pack.object().target(),
+                    new RemoteObjects.Amount(pack.versions(), 1, pack.object().length() - pack.dead()),
+                    RemoteObjects.Amount::plus));
             packs.stream().filter(pack -> pack.dead() > 0).forEach(pack -> targets.merge(pack.object().target(),
                     new InTarget(0, 0, 0, 0, 0, 0, pack.dead(), Optional.empty()), InTarget::plus));
             pageBegin = rest(begin, pageBegin);
             packs = remote.page(container, packs.getLast().id(), RemoteObjects.PAGE);
+        }
+        countCopies(container, live, byPolicy);
+    }
+
+    /** Protecting copies have no intents. They are the other versions in the packs, and count with their share of the stored bytes. */
+    private void countCopies(ContainerRef container, Map<String, RemoteObjects.Amount> live,
+            Map<String, Map<String, InTarget>> byPolicy) throws ObjectStoreException {
+        for (Map.Entry<String, RemoteObjects.Amount> there : live.entrySet()) {
+            RemoteObjects.Amount all = there.getValue();
+            long copies = all.objects() - byPolicy.values().stream()
+                    .mapToLong(moved -> moved.getOrDefault(there.getKey(), InTarget.NONE).objects()).sum();
+            if (copies > 0 && history.state(container).since().isPresent()) {
+                long bytes = Math.round((double) all.bytes() * copies / all.objects());
+                byPolicy.computeIfAbsent("", _ -> new HashMap<>()).merge(there.getKey(),
+                        new InTarget(copies, bytes, 0, 0, 0, 0, 0, Optional.empty()), InTarget::plus);
+            }
         }
     }
 

@@ -1,5 +1,11 @@
 package io.spillway.cluster.upkeep;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -15,11 +21,6 @@ import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.engine.ChunkDirectory;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.store.VersionRewrites;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

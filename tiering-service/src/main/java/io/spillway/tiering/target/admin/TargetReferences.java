@@ -1,5 +1,13 @@
 package io.spillway.tiering.target.admin;
 
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -23,13 +31,6 @@ import io.spillway.cluster.directory.engine.DirectoryStream;
 import io.spillway.tier.target.Targets;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.policy.PolicyRegistry;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Finds the policies, objects and open work that still refer to a target. */
 public record TargetReferences(PolicyRegistry policies, Candidates candidates, RemoteObjects remote,
@@ -61,8 +62,9 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     private List<String> pointing(String target, boolean targetIsLost) throws ObjectStoreException {
         List<String> uses = new ArrayList<>();
         policies.movingTo(target).forEach(policy -> uses.add("policy " + policy
-                + (protects(policy, target) ? " protects its buckets there (change its \"protect\" first)"
-                                : " has a rule that moves objects there (change the rule first)")));
+                + (protects(policy, target)
+                        ? " protects its buckets there (change its \"protect\" first)"
+                        : " has a rule that moves objects there (change the rule first)")));
         long objects = 0;
         long paired = 0;
         long moves = 0;
@@ -110,7 +112,8 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     }
 
     private boolean protects(String policy, String target) {
-        return policies.newest(policy).flatMap(version -> version.policy().protect().target()).equals(Optional.of(target));
+        return policies.newest(policy).flatMap(version -> version.policy().protect().target())
+                .equals(Optional.of(target));
     }
 
     /** @throws TierException if the class would make protecting copies unreadable for hours */

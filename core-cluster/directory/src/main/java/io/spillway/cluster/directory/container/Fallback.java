@@ -1,15 +1,16 @@
 package io.spillway.cluster.directory.container;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 import io.spillway.cluster.directory.container.VersionRow.Shelf;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Makes the most of a restored file that names writes whose data never reached the target. A key whose current version is lost returns to
@@ -65,7 +66,8 @@ final class Fallback {
                     first = entry.time() > 0 ? Math.min(first, entry.time()) : first;
                 }
             }
-            page = UnprotectedTable.page(tx.file(), Standing.WAITING, page.getLast().time(), page.getLast().version(), PAGE);
+            page = UnprotectedTable.page(tx.file(), Standing.WAITING, page.getLast().time(), page.getLast().version(),
+                    PAGE);
         }
         return first;
     }

@@ -109,7 +109,8 @@ final class HistoryBatches {
             return false;
         }
         Batch batch = found.get();
-        boolean isAwaited = UnprotectedTable.oldest(tx.file()).filter(time -> time > 0 && time <= batch.last).isPresent();
+        boolean isAwaited = UnprotectedTable.oldest(tx.file()).filter(time -> time > 0 && time <= batch.last)
+                .isPresent();
         boolean isNeeded = isAwaited && tx.header().state == Header.State.OPEN && tx.passed() < batch.until + MAX_DELAY;
         long left = Math.max(batch.last + keep - tx.passed(), isNeeded ? RETRY : 0);
         if (left > 0) {

@@ -1,5 +1,13 @@
 package io.spillway.cluster.directory.container;
 
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -13,13 +21,6 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
-import java.sql.SQLException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -83,11 +83,14 @@ record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, 
         Optional<HistoryLog.Editable> edit = object.flatMap(row -> HistoryLog.editableAt(file, row.raw(), moment)
                 .filter(before -> !before.equals(HistoryLog.Editable.of(file, row))));
         return new KeyAsOf(key, List.copyOf(extra.values()), missing, gone, then, current, edit,
-                !extra.isEmpty() && current.isPresent() && object.isPresent() && isCopy(file, current.get(), object.get(), edit), position);
+                !extra.isEmpty() && current.isPresent() && object.isPresent()
+                        && isCopy(file, current.get(), object.get(), edit),
+                position);
     }
 
     private static boolean isCopy(Database file, VersionRow now, VersionRow old, Optional<HistoryLog.Editable> edit) {
-        if (old.size() != now.size() || !old.digest().equals(now.digest()) || !old.value().etag().equals(now.value().etag())) {
+        if (old.size() != now.size() || !old.digest().equals(now.digest())
+                || !old.value().etag().equals(now.value().etag())) {
             return false;
         }
         HistoryLog.Editable is = HistoryLog.Editable.of(file, now);

@@ -142,7 +142,8 @@ final class ObjectCommands {
     }
 
     private static boolean isCopied(Transaction tx, VersionRow row) {
-        return ProtectionRow.of(tx).exists() && row.value().placement() == VersionRow.Placement.BOTH && !IntentTable.hasOpen(tx.file(), row.version());
+        return ProtectionRow.of(tx).exists() && row.value().placement() == VersionRow.Placement.BOTH
+                && !IntentTable.hasOpen(tx.file(), row.version());
     }
 
     static Outcome importMarker(Transaction tx, ObjectCommand.ImportMarker command) {

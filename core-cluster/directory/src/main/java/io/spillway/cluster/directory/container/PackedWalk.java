@@ -8,13 +8,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.cluster.api.transition.RemoteObjects;
+import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the versions that are read from some packs. No index leads from a pack to them, so it begins with the newest versions. */
-public final class PackedWalk {
+public final class PackedWalk implements RemoteCalls.Cursor {
     /** Of each table in one read, which is short. */
     private static final int ROWS = 1000;
 
@@ -22,16 +25,21 @@ public final class PackedWalk {
 
     private final Set<Long> packs;
     /** The last row that was read of each table that has more. */
-    private final Map<String, Found> tables = new HashMap<>();
+    private Map<String, Found> tables = new HashMap<>();
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Found(long created, byte[] key, byte[] version, @Nullable Long pack) {}
 
     /** @param before current versions that were created later are left out */
     public PackedWalk(Set<Long> packs, Instant before) {
-        this.packs = Set.copyOf(packs);
+        this(packs);
         List.of("version", "former", "expired")
                 .forEach(table -> tables.put(table, new Found(before.toEpochMilli(), LAST, LAST, null)));
+    }
+
+    @JsonCreator
+    private PackedWalk(@JsonProperty("packs") Set<Long> packs) {
+        this.packs = Set.copyOf(packs);
     }
 
     public boolean isOver() {

@@ -1,5 +1,10 @@
 package io.spillway.cluster.directory.container;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.history.History.Action;
@@ -15,10 +20,6 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.VersionRow.Shelf;
 import io.spillway.cluster.directory.sqlite.RuleBrokenException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 
 /** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
 final class Rollbacks {
@@ -26,7 +27,6 @@ final class Rollbacks {
     private static final long UNDO = Expiry.KEPT.toMillis();
     /** What a rule had expired is exempt from rules for so long, as after an undelete. */
     private static final Duration EXEMPT = Duration.ofDays(30);
-    
 
     private Rollbacks() {}
 
@@ -50,12 +50,14 @@ final class Rollbacks {
                         if (action != Action.SKIPPED && action != Action.GONE) {
                             List<Step> renamed = logged ? renameBack(tx, state, moment) : List.of();
                             steps.addAll(renamed);
-                            rollBack(tx, renamed.isEmpty() ? state : KeyAsOf.of(tx.file(), key.key(), moment, true), key.marker(), UNDO);
+                            rollBack(tx, renamed.isEmpty() ? state : KeyAsOf.of(tx.file(), key.key(), moment, true),
+                                    key.marker(), UNDO);
                         }
                         steps.add(state.step(action));
                     });
         }
-        HistoryLog.note(tx, (int) steps.stream().filter(step -> step.action() != Action.SKIPPED && step.action() != Action.GONE).count(), 0);
+        HistoryLog.note(tx, (int) steps.stream()
+                .filter(step -> step.action() != Action.SKIPPED && step.action() != Action.GONE).count(), 0);
         return new Outcome.RolledBack(steps);
     }
 

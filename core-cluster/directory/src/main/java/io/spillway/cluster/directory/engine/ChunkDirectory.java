@@ -1,5 +1,11 @@
 package io.spillway.cluster.directory.engine;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
 import io.spillway.cluster.api.account.BucketUsage;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -13,11 +19,6 @@ import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.SharedState;
 import io.spillway.cluster.directory.VersionRows;
 import io.spillway.cluster.directory.WriteId;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /** The directory for repair, scrubbing and other jobs that walk stored data. */
 public interface ChunkDirectory extends SharedState, ContainerEntries, VersionRows {

@@ -17,7 +17,6 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.directory.FileCommand.Handoff.Step;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;

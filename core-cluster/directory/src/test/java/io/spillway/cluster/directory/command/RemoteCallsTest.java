@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.container.ContainerReads;
+import io.spillway.cluster.directory.container.PackedWalk;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,6 +49,19 @@ class RemoteCallsTest {
                 request -> RemoteCalls.serve(Echo.class, reasons -> reasons, request));
         var reasons = Map.of(new VersionId("ab".repeat(16)), "late", new VersionId("cd".repeat(16)), "lost");
         assertThat(remote.echo(reasons)).isEqualTo(reasons);
+    }
+
+    interface Walks {
+        boolean step(PackedWalk walk);
+    }
+
+    @Test
+    void aWalkOverPacksTravelsWithItsPosition() {
+        Walks remote = RemoteCalls.client(Walks.class,
+                request -> RemoteCalls.serve(Walks.class, PackedWalk::isOver, request));
+        var walk = new PackedWalk(Set.of(7L), Instant.EPOCH);
+        assertThat(remote.step(walk)).isFalse();
+        assertThat(walk).usingRecursiveComparison().isEqualTo(new PackedWalk(Set.of(7L), Instant.EPOCH));
     }
 
     private void visit(Type type, String path) {
