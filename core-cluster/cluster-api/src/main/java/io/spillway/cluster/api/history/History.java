@@ -60,7 +60,7 @@ public interface History {
 
     record Amount(long versions, long bytes) {}
 
-    /** What a rollback does to a key. */
+    /** What a rollback does to a key. Its counts are stored in this order, so a new value needs a new format. */
     enum Action {
         /** The object was deleted or renamed, and comes back. */
         RESTORE,

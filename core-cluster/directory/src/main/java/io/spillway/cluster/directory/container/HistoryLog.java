@@ -164,8 +164,12 @@ final class HistoryLog {
         byte[] origin = Renames.find(tx.file(), old.version()).map(keys -> keys.origin().utf8()).orElse(old.utf8());
         UnprotectedTable.remove(tx, old.raw());
         tx.header().protection = ProtectionRow.NONE;
-        Outcome outcome = commit.get();
-        tx.header().protection = protection;
+        Outcome outcome;
+        try {
+            outcome = commit.get();
+        } finally {
+            tx.header().protection = protection;
+        }
         for (byte[] key : List.of(old.utf8(), origin)) {
             tx.file().all("SELECT * FROM history WHERE key=? AND version=?", Event::read, key, old.raw())
                     .forEach(event -> new Event(event.seq, event.time, event.key, Ids.raw(next), event.kind,
