@@ -126,7 +126,7 @@ public class PolicyPlanController {
         Optional<String> cut = plans.historyCut(planned);
         if (cut.isPresent() && !AccessFilter.key(request).role().includes(Role.OPERATOR)) {
             throw new HttpStatusException(HttpStatus.FORBIDDEN, "nothing was changed, because this " + cut.get()
-                    + ", which needs the role operator; keep \"history\" and \"applies\", or ask an operator");
+                    + ", which needs the role operator; keep \"protect\" and \"applies\", or ask an operator");
         }
         Optional<SitePair> site = pairs.flatMap(all -> all.find(RequestNamespace.current()));
         Set<ContainerRef> replicated = site.map(SitePair::chosen).orElse(Set.of());

@@ -32,9 +32,10 @@ final class RestoreProblems {
                                     new DataSize(rebuilt.totals().lostBytes()))
                             + " one answers 503; their names are in "
                             + restored.lostList().map(Object::toString).orElse("no file")
-                            + (rebuilt.containers().stream().anyMatch(bucket -> bucket.protection().isPresent())
-                                    ? ". The count includes versions in the history, which clients do not see"
-                                    : "")
+                            + (rebuilt.containers().stream().flatMap(bucket -> bucket.protection().stream())
+                                    .anyMatch(how -> how.fellBack() > 0)
+                                            ? ". Among them are keys that have their earlier content again, and can be read"
+                                            : "")
                             + report.reach().formerOwners().stream().findFirst()
                                     .map(owner -> ". Those that a former owner had tiered can still be read: before you"
                                             + " overwrite or delete any, restore with --former-owner " + owner)
@@ -139,6 +140,10 @@ final class RestoreProblems {
         report.rebuilt().containers()
                 .forEach(bucket -> bucket.protection().map(how -> protection(bucket, how)).ifPresent(notes::add));
         restored.view().ifPresent(view -> notes.add(view.notice()));
+        if (restored.view().isPresent()
+                && report.rebuilt().findings().stream().anyMatch(Finding.WithoutFile.class::isInstance)) {
+            notes.add("a bucket without a copy may have later backups; try a later --as-of, or none");
+        }
         if (restored.paired()) {
             notes.add("the other site may be newer, so this one refuses writes until: spillway site remove");
         }

@@ -40,7 +40,13 @@ record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements
                 .of(job.planned().changes())
                 .failures(job.done().count(History.Action.GONE), "keys whose earlier content no longer exists")
                 .failures(job.done().count(History.Action.SKIPPED), "keys that clients wrote after the plan")
-                .findings(job.started().map(time -> "to undo it, roll back to " + time).stream().toList());
+                .findings(Stream.concat(job.done().examples().stream()
+                        .filter(example -> example.action() == History.Action.GONE
+                                || example.action() == History.Action.SKIPPED)
+                        .map(example -> "not changed: " + Shell.quote(example.key())),
+                        job.started().filter(_ -> job.done().changes() > 0)
+                                .map(time -> "to undo it, roll back to " + time).stream())
+                        .toList());
     }
 
     private JobView view(CopyJobs.Job job) {

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 @ExecuteOn(TaskExecutors.BLOCKING)
 class ProtectionController {
     private static final Duration DAY = Duration.ofDays(1);
+    /** Between a client that names the present time and this node. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
     /** A chart has no room for more. */
     private static final int MAX_PERIODS = 2000;
 
@@ -119,6 +121,10 @@ class ProtectionController {
     @Needs(Role.OPERATOR)
     ProtectionAnswer purge(String bucket, @Body Purge purge) throws ObjectStoreException {
         Instant before = required(purge.before(), "before");
+        if (before.isAfter(clock.instant().plus(CLOCK_SKEW))) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    before + " is in the future, and nothing was purged; to purge all, name the present time");
+        }
         ProtectionReport.Found found = find(bucket);
         history.purge(found.bucket().ref(), before);
         for (Candidates.ContainerEntry deleted : report.deleted(found.bucket().name())) {

@@ -129,7 +129,7 @@ final class TieringFactory {
     RollbackJobs rollbacks(TieringEngine engine) {
         return shutdown.add("rollbacks",
                 new RollbackJobs(directory.history(), directory.candidates(), cluster.localChunks(),
-                        cluster.rewrites()::copyOnTop, directory.levels(),
+                        cluster.rewrites()::copyOnTop, engine.protector().copies(), directory.levels(),
                         new JobRunner.Host(directory.texts(), engine::isOurTurn, clock), random));
     }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import java.util.Set;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.PlanAnswer;
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.call.ProtectionCalls;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
 import io.spillway.appliance.credentials.AccessKeyGenerator;
@@ -136,6 +139,38 @@ class ProtectRoutesTest {
         assertThat(there.objects()).isOne();
         assertThat(there.bytes()).isBetween(20_000L, 21_000L);
         assertThat(there.bytesOnlyThere()).isZero();
+    }
+
+    @Test
+    void onlyAnOperatorEndsTheCopies() throws Exception {
+        addTarget("cold");
+        apply(author, plan(text("*", "{ target: cold, history: 1d }")));
+        PlanAnswer plan = plan(text("*", "{ history: 1d }"));
+        assertThat(plan.warnings())
+                .anyMatch(warning -> warning.contains("ends the copies of policy safe to target cold"));
+        assertThatThrownBy(() -> apply(author, plan)).hasMessageContaining("role operator");
+    }
+
+    @Test
+    void aHistoryIsListedAndPurgedButNotByMistake() throws Exception {
+        apply(author, plan(text("*", "{ history: 1d }")));
+        tier.put("raw-1", "a", new byte[10]);
+        tier.put("raw-1", "a", new byte[20]);
+        assertThat(author.call(ProtectionCalls.activity("raw-1", Map.of()))).singleElement()
+                .extracting(ProtectionAnswer.Activity::overwrites).isEqualTo(1L);
+
+        assertThatThrownBy(() -> operator
+                .call(ProtectionCalls.plan(Map.of("bucket", "raw-1", "to", Instant.now().toString(), "prefix", ""))))
+                .hasMessageContainingAll("prefix", "empty");
+        assertThatThrownBy(() -> author.call(ProtectionCalls.purge("raw-1", Instant.now())))
+                .hasMessageContaining("operator");
+        assertThatThrownBy(() -> operator.call(ProtectionCalls.purge("raw-1", Instant.now().plus(Duration.ofHours(1)))))
+                .hasMessageContaining("in the future");
+        assertThat(author.call(ProtectionCalls.show("raw-1")).history().kept())
+                .isEqualTo(new ProtectionAnswer.Amount(1, 10));
+        assertThat(
+                operator.call(ProtectionCalls.purge("raw-1", Instant.now().plusSeconds(1))).history().kept().versions())
+                .isZero();
     }
 
     @Test

@@ -87,8 +87,14 @@ public final class HistoryCommand extends ConsoleCommand {
                     + MomentConverter.FORMS + ".") Instant before,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
-        confirmation.require("All that clients overwrote or deleted in " + bucket + " before " + before
-                + " will be destroyed for good.");
+        try (AdminClient client = appliance.connect()) {
+            ProtectionAnswer.History history = client.call(ProtectionCalls.show(bucket)).history();
+            confirmation.require("All that clients overwrote or deleted in " + bucket + " before " + before
+                    + " will be destroyed for good."
+                    + (history == null
+                            ? ""
+                            : " The whole history holds " + ProtectionCommand.amount(history.kept()) + "."));
+        }
         return answer.show(appliance, ProtectionCalls.purge(bucket, before), ProtectionCommand::details);
     }
 }

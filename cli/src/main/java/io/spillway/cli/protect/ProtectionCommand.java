@@ -68,7 +68,7 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
                         : row("held", amount(bucket.held()) + ", kept on the premises by a hold"))
                 .append(bucket.lost().versions() == 0
                         ? ""
-                        : row("lost", amount(bucket.lost()) + "; see: spillway object lost"));
+                        : row("lost", amount(bucket.lost()) + ", in the history or named by: spillway object lost"));
         ProtectionAnswer.History history = bucket.history();
         if (history == null) {
             return text + row("history", "none");
@@ -94,7 +94,7 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
         return Paragraph.of("%-16s".formatted(name), value);
     }
 
-    private static String amount(ProtectionAnswer.Amount amount) {
+    static String amount(ProtectionAnswer.Amount amount) {
         return Plural.count(amount.versions(), "version") + ", " + new DataSize(amount.bytes());
     }
 }

@@ -20,7 +20,7 @@ final class RollbackText {
             text.append("The bucket was deleted. It comes back with its settings.\n");
         }
         Keys keys = job.planned();
-        text.append(keys.changes() + keys.gone() == 0 ? "No object differs from what it was then.\n" : lines(keys));
+        text.append(keys.changes() + keys.gone() == 0 ? unchanged(job) : lines(keys));
         if (keys.copied() > 0) {
             text.append(Paragraph.of("Locked versions stay. The copies on top of them take "
                     + new DataSize(keys.copiedBytes())
@@ -36,12 +36,23 @@ final class RollbackText {
         return text.toString();
     }
 
+    private static String unchanged(RollbackAnswer job) {
+        if (job.deletedBucket()) {
+            return "It had no such objects at that time. To see when they were deleted:\n  spillway bucket history activity "
+                    + job.bucket() + " --since 7d\n";
+        }
+        return job.prefix().isEmpty()
+                ? "No object differs from what it was then.\n"
+                : "No key matches, or none differs from what it was then. To see the keys:\n  spillway bucket history list "
+                        + job.bucket() + " --as-of " + job.to() + "\n";
+    }
+
     static String result(RollbackAnswer job) {
         return (job.state().equals("done") ? "Rolled back " : "So far rolled back ")
                 + Plural.count(job.done().changes(), "key") + ".\n"
                 + line(job.done(), job.done().gone(), "gone", "not changed: the earlier content no longer exists")
                 + line(job.done(), job.done().skipped(), "skipped", "not changed: written again since the plan")
-                + (job.undo() == null
+                + (job.undo() == null || job.done().changes() == 0
                         ? ""
                         : "To undo it:\n  spillway bucket rollback " + job.bucket() + " --to " + job.undo()
                                 + (job.prefix().isEmpty()

@@ -61,8 +61,12 @@ public final class PolicyCommand extends ConsoleCommand {
             PlanAnswer plan = change(client, Map.of("text", policy.text()), confirmation, answer);
             PolicyAnswer applied = client.call(PolicyCalls.show(plan.policy()));
             answer.print(AdminClient.write(applied),
-                    () -> "policy %s, version %d, is in force; %s%nrun it now with: spillway policy run %s%n".formatted(
-                            applied.policy(), applied.version(), next(applied), applied.policy()));
+                    () -> plan.rules().isEmpty() && applied.text().contains("protect")
+                            ? "policy %s, version %d, is in force; follow it with: spillway bucket protection%n"
+                                    .formatted(applied.policy(), applied.version())
+                            : "policy %s, version %d, is in force; %s%nrun it now with: spillway policy run %s%n"
+                                    .formatted(
+                                            applied.policy(), applied.version(), next(applied), applied.policy()));
             return ExitCode.DONE;
         }
     }

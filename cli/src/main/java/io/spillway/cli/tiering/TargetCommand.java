@@ -265,7 +265,8 @@ public final class TargetCommand extends ConsoleCommand {
     private static String rules(EvacuationAnswer now) {
         return now.policies().isEmpty() || now.state().equals("none")
                 ? ""
-                : " Nothing new comes to target " + now.target() + ", so change the rules that name it: policy "
+                : " Nothing new comes to target " + now.target()
+                        + ", so change the rules and protection that name it: policy "
                         + String.join(", ", now.policies()) + ".";
     }
 

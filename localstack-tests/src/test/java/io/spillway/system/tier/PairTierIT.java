@@ -148,7 +148,7 @@ class PairTierIT extends TierScenario {
         CommandProcess moved = spillway("target", "evacuate", "near", "--to", "third", "--yes", "--wait");
         done(moved);
         assertThat(moved.out().replaceAll("\\s+", " ")).contains("nothing is read from target near any more",
-                "change the rules that name it: policy archive");
+                "change the rules and protection that name it: policy archive");
 
         // A copy that was interrupted on its way is sent anew, to both.
         List<Path> copies = packsIn("third");

@@ -24,6 +24,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
@@ -167,7 +168,15 @@ public final class Auditor {
         Optional<Place> next = page.next().isPresent()
                 ? Optional.of(new Place(name, page.next()))
                 : Optional.ofNullable(containers.higherKey(name)).map(other -> new Place(other, Optional.empty()));
-        return new Lost(Optional.of(name), page.versions(), next);
+        var lost = new ArrayList<>(page.versions());
+        for (var version : page.versions()) {
+            Optional<Candidate> copied = ports.candidates().exact(at.getValue(), version.key(), version.version())
+                    .filter(Candidate::local);
+            if (copied.isPresent() && ports.chunks().holds(at.getValue(), copied.get().generation())) {
+                lost.remove(version);
+            }
+        }
+        return new Lost(Optional.of(name), lost, next);
     }
 
     /** The containers in which a target's last audit could not read everything, by its stored state. */

@@ -107,6 +107,19 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
         return job;
     }
 
+    /** Has a bucket's refetch begin anew, because other versions have become current. One that is paused or cancelled stays so. */
+    public synchronized void repeatRefetch(ContainerRef bucket) throws ObjectStoreException {
+        Optional<Job> last = find(bucket.value())
+                .filter(job -> job.kind == Kind.REFETCH && job.state != JobState.CANCELLED);
+        if (last.isPresent()) {
+            Job job = last.get();
+            String _ = store(new Job(job.id, job.kind, job.reason, job.bucket, ports.clock().instant(),
+                    job.state.isOver() ? JobState.RUNNING : job.state, 0, 0, CopyWalk.START.cursor(),
+                    Optional.empty()));
+            schedule();
+        }
+    }
+
     /** Replaces the local bytes of one version, of which a chunk is damaged or missing. */
     public void refetch(ContainerRef bucket, ObjectKey key, VersionId version) throws ObjectStoreException {
         var _ = refetch(bucket,

@@ -62,7 +62,8 @@ public final class ProtectionAlarms {
             return cause.map(why -> "has no recovery point: " + why);
         }
         Instant point = progress.recoveryPoint().get();
-        if (point.isAfter(limit)) {
+        // No round runs during an evacuation, so waiting would not help.
+        if (point.equals(Instant.MAX) || (point.isAfter(limit) && ports.targets().evacuation(target).isEmpty())) {
             return Optional.empty();
         }
         String oldest = ports.queue()

@@ -38,6 +38,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     private final Candidates candidates;
     private final LocalChunks chunks;
     private final Copier copier;
+    private final CopyJobs copies;
     private final FormatLevels levels;
     private final RandomGenerator random;
 
@@ -46,13 +47,15 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         void copyOnTop(ContainerRef bucket, ObjectKey key, VersionId version) throws ObjectStoreException;
     }
 
-    public RollbackJobs(History history, Candidates candidates, LocalChunks chunks, Copier copier, FormatLevels levels,
+    public RollbackJobs(History history, Candidates candidates, LocalChunks chunks, Copier copier, CopyJobs copies,
+            FormatLevels levels,
             Host host, RandomGenerator random) {
         super("rollback", "rollback/", HISTORY, host);
         this.history = history;
         this.candidates = candidates;
         this.chunks = chunks;
         this.copier = copier;
+        this.copies = copies;
         this.levels = levels;
         this.random = random;
     }
@@ -137,6 +140,9 @@ public final class RollbackJobs extends JobRunner<Rollback> {
             }
             JobState end = run.state() == JobState.PLANNING ? JobState.READY : JobState.DONE;
             boolean ended = !more;
+            if (ended && end == JobState.DONE) {
+                copies.repeatRefetch(selection.container());
+            }
             run.checkpoint(job -> ended ? job.in(end) : job);
         };
     }

@@ -81,6 +81,37 @@ class ProtectionTest extends ProtectedScenario {
     }
 
     @Test
+    void anObjectWhoseCopyIsLostBeforeItIsFetchedIsNamed() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        round();
+        var _ = burnAndRestore(BOTH);
+        Files.delete(files("target", ".pack.object").getFirst());
+        var _ = node.engine().auditor().ask("cold").orElseThrow();
+        node.engine().auditor().look();
+        assertThat(node.engine().auditor().lost(Optional.empty()).objects()).extracting(lost -> lost.key().value())
+                .containsExactly("k");
+    }
+
+    @Test
+    void whatARollbackBringsBackAfterARestoreIsFetchedToo() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        Instant good = moment();
+        node.delete("k");
+        round();
+        var _ = burnAndRestore(BOTH);
+        node.engine().start();
+        CopyJobs jobs = node.engine().protector().copies();
+        jobs.look();
+        JobContract.await(() -> jobs.list().getFirst().state().isOver());
+
+        rollBack(good);
+        JobContract.await(() -> jobs.list().getFirst().state().isOver());
+        assertThat(node.cluster().localChunks().holds(bucket, node.candidate("k").generation())).isTrue();
+    }
+
+    @Test
     void anIdleBucketMakesNoRequest() throws Exception {
         protect(BOTH);
         node.put("k", bytes(1, SMALL));
@@ -138,6 +169,11 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(node.list()).containsExactly("moved", "moved-here", "replaced");
         assertThat(node.read("replaced")).isEqualTo(bytes(1, SMALL));
         assertThat(node.read("moved")).isEqualTo(bytes(1, SMALL));
+
+        node.delete("moved-here");
+        var _ = moment();
+        round();
+        assertThat(burnAndRestore(BOTH).lost()).as("a second restore").isEmpty();
     }
 
     @Test

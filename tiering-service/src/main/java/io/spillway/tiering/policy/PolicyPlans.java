@@ -163,7 +163,7 @@ public final class PolicyPlans implements AutoCloseable {
         warnings.addAll(found.notices());
         planned.change().plan().to().ifPresent(version -> warnings.addAll(unprotected(version.policy())));
         historyCut(planned).ifPresent(cut -> warnings.add("this " + cut
-                + ". Versions that are no longer covered are destroyed, so only an operator can apply it"));
+                + ". What is no longer covered is destroyed after a day, so only an operator can apply it"));
         Buckets buckets = planned.change().basis().buckets();
         Optional<String> before = planned.change().plan().from().flatMap(version -> version.policy().replicate());
         Optional<String> after = planned.change().plan().to().flatMap(version -> version.policy().replicate());

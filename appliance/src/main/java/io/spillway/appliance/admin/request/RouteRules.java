@@ -33,7 +33,7 @@ record RouteRules(String method, String path) {
             Map.entry("functions", Set.of("module", "on", "filter", "role", "hosts", "memory", "timeout", "maxOutput")),
             Map.entry("placement/download", Set.of("host")),
             Map.entry("policy-plans/*/apply", Set.of("text")),
-            Map.entry("rollbacks", Set.of("prefix")),
+
             Map.entry("s3/deletions", Set.of("cursor")),
             Map.entry("s3/endpoint/urls", Set.of("query", "host")),
             Map.entry("s3/endpoint/links", Set.of("version", "host")),

@@ -94,7 +94,7 @@ public interface RemoteObjects {
     void note(ContainerRef container, List<Note> notes) throws ObjectStoreException;
 
     /**
-     * Versions behind {@code after}, in key order, whose only bytes are in remote objects whose last proof failed. A page may
+     * Versions behind {@code after}, in key order, whose only bytes or protecting copy are in remote objects whose last proof failed. A page may
      * be empty and not the last.
      */
     Unreadable unreadable(ContainerRef container, Optional<ObjectKey> after) throws ObjectStoreException;

@@ -128,9 +128,12 @@ public final class ContainerSurvey implements AutoCloseable {
                 page.getLast().raw(), PAGE)) {
             lost(container, volumes, page, told);
         }
+        long now = Header.load(file).time;
         for (List<VersionRow> page = ExpiredTable.behind(file, FIRST, PAGE); !page.isEmpty(); page = ExpiredTable
                 .behind(file, page.getLast().raw(), PAGE)) {
-            lost(container, volumes, page, told);
+            // Of the history, only the versions from which this restore has fallen back are a loss that clients notice.
+            lost(container, volumes,
+                    page.stream().filter(row -> !HistoryBatches.wasSetAsideBefore(file, row, now)).toList(), told);
         }
     }
 

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -152,6 +153,14 @@ final class HistoryBatches {
             tx.recordSettings();
         }
         return new Outcome.Moved(ended.size() + HistoryLog.trim(tx));
+    }
+
+    /** Whether a version went into the history before a time, and did not come there by a rule. */
+    static boolean wasSetAsideBefore(Database file, VersionRow version, long time) {
+        return version.value().placement() == VersionRow.Placement.LOCAL
+                && version.shelf() instanceof Shelf.Expired(long batch, var _)
+                && ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25)
+                && file.one("SELECT 1 FROM history_batch WHERE id=? AND opened<?", _ -> true, batch, time).isPresent();
     }
 
     static Optional<Long> oldest(Database file) {

@@ -124,7 +124,9 @@ final class ProofTable {
         return file.all("SELECT " + versions + " CROSS JOIN metachunk m ON m.owner=v.version AND m.idx=0"
                 + " CROSS JOIN proof f ON f.pack=m.pack WHERE v.key>?1 AND (?2 IS NULL OR v.key<=?2)"
                 + " AND f.doubt IS NOT NULL ORDER BY v.key", reader, after, end.orElse(null)).stream()
-                .filter(each -> each.version.value().placement() == VersionRow.Placement.REMOTE)
+                // A protecting copy has no open intent. Whether its local bytes are intact is for the caller to find out.
+                .filter(each -> each.version.value().placement() == VersionRow.Placement.REMOTE
+                        || !IntentTable.hasOpen(file, each.version.version()))
                 .map(each -> version(file, each)).toList();
     }
 
