@@ -34,7 +34,7 @@ public final class Parameter {
         }
     }
 
-    public static Duration duration(String text) {
+    static Duration duration(String text) {
         return DurationText.parse(text).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
                 "\"" + text + "\" is no duration; " + DurationText.REMEDY));
     }

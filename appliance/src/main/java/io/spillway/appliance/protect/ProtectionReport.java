@@ -79,7 +79,7 @@ public final class ProtectionReport {
     }
 
     /** The bucket of this name, or else the one that was deleted last. */
-    Found find(ContainerName name) throws ObjectStoreException {
+    public Found find(ContainerName name) throws ObjectStoreException {
         try {
             return new Found(buckets.bucket(name), false);
         } catch (ObjectStoreException.NoSuchContainer e) {
@@ -92,13 +92,13 @@ public final class ProtectionReport {
         }
     }
 
-    List<ContainerEntry> deleted(ContainerName name) {
+    public List<ContainerEntry> deleted(ContainerName name) {
         return history.deleted().stream().filter(bucket -> bucket.name().equals(name)).toList();
     }
 
-    record Found(ContainerEntry bucket, boolean deleted) {}
+    public record Found(ContainerEntry bucket, boolean deleted) {}
 
-    ProtectionAnswer answer(Found found) {
+    public ProtectionAnswer answer(Found found) {
         return answer(found.bucket, found.deleted, alarms());
     }
 

@@ -1,4 +1,4 @@
-/** The routes and answers of protection, history and rollback. */
+/** What each bucket would lose with this site, for the routes, the status and the metrics. */
 @NullMarked
 package io.spillway.appliance.protect;
 

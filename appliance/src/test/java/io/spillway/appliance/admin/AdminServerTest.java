@@ -89,7 +89,8 @@ class AdminServerTest {
                 + "\",\"score\":97,\"capacityBytes\":2147483648,\"freeBytes\":1073741824,\"state\":\"in service\"}],"
                 + "\"accounts\":[{\"account\":\"default\",\"containers\":1,\"objects\":1,\"bytes\":30,\"noncurrent\":0}],")
                 .contains("\"targets\":[],\"recalling\":0,\"recalledToday\":0,")
-                .endsWith("\"alarms\":[],\"paused\":[],\"namespace\":null}");
+                .contains("\"alarms\":[],\"paused\":[],\"namespace\":null,\"protection\":{\"checked\":")
+                .endsWith("\"buckets\":[],\"more\":0,\"unprotected\":1}}");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.spillway.appliance.protect;
+package io.spillway.appliance.admin;
 
 import java.time.Clock;
 import java.time.Duration;
@@ -18,9 +18,8 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.ProtectionAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.admin.Parameter;
-import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.credentials.AdminKeys.Role;
+import io.spillway.appliance.protect.ProtectionReport;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.object.ObjectStoreException;
