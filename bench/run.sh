@@ -28,8 +28,8 @@ if [[ ${isolated[0]} == env && " $* " =~ [\ ,=](scale|SCALE)[\ ,] ]]; then
   isolated=(unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' sh)
 fi
 
-# The part "line" installs MinIO and rclone once, unless both are named.
-if [[ " $* " =~ [\ ,=](line|LINE)[\ ,] && ! ($* == *--minio* && $* == *--rclone*) ]]; then
+# The parts "line" and "protect" install MinIO and rclone once, unless both are named.
+if [[ " $* " =~ [\ ,=](line|LINE|protect|PROTECT)[\ ,] && ! ($* == *--minio* && $* == *--rclone*) ]]; then
   packages=(minio-server=2025.01.20.14.49.07 rclone=1.73.3)
   programs=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/bench-$(echo "${packages[*]}" | sha256sum | cut -c1-16)
   if [[ ! -e $programs/complete ]]; then

@@ -4,7 +4,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,10 +113,16 @@ final class Appliance implements AutoCloseable {
 
     /** What a metric says now, all its labels together; 0 if there is none. */
     double metric(String name) throws IOException {
-        try (InputStream answer = admin.resolve("/metrics").toURL().openStream()) {
-            return new String(answer.readAllBytes(), StandardCharsets.UTF_8).lines()
-                    .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
+        return get("/metrics").lines().filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
+    }
+
+    /** Asks the admin API as the operator. */
+    String get(String path) throws IOException {
+        URLConnection request = admin.resolve(path).toURL().openConnection();
+        request.setRequestProperty("Authorization", "Bearer " + Files.readString(data.resolve("admin-token")).strip());
+        try (InputStream answer = request.getInputStream()) {
+            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

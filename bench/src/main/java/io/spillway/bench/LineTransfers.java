@@ -2,7 +2,6 @@ package io.spillway.bench;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,10 +72,7 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) impl
                 URI near = server.servers().endpoints().getFirst();
                 URI far = line.to(() -> near);
                 Credentials key = server.servers().credentials();
-                String keyFile = Files.writeString(folder.resolve("credentials"),
-                        "[default]%naws_access_key_id = %s%naws_secret_access_key = %s%n".formatted(key.accessKey(),
-                                key.secretKey()))
-                        .toString();
+                String keyFile = server.keyFile(folder);
                 if (wants(Row.UPLOAD)) {
                     bed.withFolder("upload", files -> {
                         String bucket = server.servers().newBucket();

@@ -48,6 +48,8 @@ final class MeasureCommand implements Callable<Integer> {
         CLOUD,
         /** Transfers across a long line, beside rclone; only if asked for. */
         LINE,
+        /** History, continuous protection, rollback and restore; only if asked for. */
+        PROTECT,
         /** How often S3 and B2 are called for many small objects. */
         CALLS,
         /** What versions cost those who do not ask for them. */
@@ -88,21 +90,27 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(
                     EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
                             Part.MINIO, Part.REPAIR, Part.REVERSE,
                             Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
-                            Part.EARLIER, Part.LINE));
+                            Part.EARLIER, Part.LINE, Part.PROTECT));
     @Mixin
     private LineOptions line = new LineOptions();
+    @Option(names = "--protect-rows", split = ",", description = "for the part PROTECT: some of ${COMPLETION-CANDIDATES}; default: all")
+    private Set<Protection.Row> protectRows = EnumSet.allOf(Protection.Row.class);
+    @Option(names = "--protect-objects", split = ",", defaultValue = "1000000,10000", description = "for the part PROTECT: the sizes of its buckets; default: ${DEFAULT-VALUE}")
+    private List<Long> protectObjects = List.of();
+    @Option(names = "--protect-seconds", defaultValue = "120", description = "for the part PROTECT: of the rows POINT and ROUNDS; default: ${DEFAULT-VALUE}")
+    private int protectSeconds;
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
     @Option(names = "--rclone", defaultValue = "rclone", description = "for the parts IMPORT and LINE: the program; default: ${DEFAULT-VALUE}")
     private Path rclone = Path.of("");
 
-    @Option(names = "--minio", defaultValue = "minio", description = "for the parts MINIO and LINE: the server program; default: ${DEFAULT-VALUE}")
+    @Option(names = "--minio", defaultValue = "minio", description = "for the parts MINIO, LINE and PROTECT: the server program; default: ${DEFAULT-VALUE}")
     private Path minio = Path.of("");
 
     @Option(names = "--nodes", defaultValue = "3", description = "for the part MINIO: nodes on each side; default: ${DEFAULT-VALUE}")
@@ -184,6 +192,8 @@ final class MeasureCommand implements Callable<Integer> {
             case USERS -> new BesideUsers(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
             case CLOUD -> new CloudUploads(bed, moved.orElse(16L));
             case LINE -> new LineTransfers(line.smallProfile ? bed.small() : bed, line, minio, rclone);
+            case PROTECT -> new Protection(bed, line.shape(), minio, protectRows, protectObjects,
+                    Duration.ofSeconds(protectSeconds));
             case CALLS -> new CloudCalls(bed, objects.orElse(100_000L));
             case VERSIONS -> new Versions(bed, objects.orElse(1_000_000L));
             case HUGE -> new HugeBucket(bed, objects.orElse(10_000_000L), Duration.ofSeconds(seconds));

@@ -105,6 +105,14 @@ final class Minio implements AutoCloseable {
         }
     }
 
+    /** Writes the credentials as the AWS tools keep them, and returns the file's path. */
+    String keyFile(Path folder) throws IOException {
+        return Files.writeString(folder.resolve("credentials"),
+                "[default]%naws_access_key_id = %s%naws_secret_access_key = %s%n".formatted(credentials.accessKey(),
+                        credentials.secretKey()))
+                .toString();
+    }
+
     Servers servers() {
         return new Servers("MinIO", endpoints, credentials, processes.stream().map(Process::pid).toList());
     }

@@ -103,7 +103,11 @@ final class S3Connection implements AutoCloseable {
     }
 
     Answer get(String path, String query, Sink sink) throws IOException {
-        return get(path, query, "", sink);
+        return send("GET", path, query, "", sink);
+    }
+
+    Answer delete(String path) throws IOException {
+        return send("DELETE", path, "", "", (_, _) -> {});
     }
 
     /** The first bytes of an object, up to so many. */
@@ -112,12 +116,12 @@ final class S3Connection implements AutoCloseable {
     }
 
     Answer getRange(String path, long offset, long length, Sink sink) throws IOException {
-        return get(path, "", "Range: bytes=" + offset + "-" + (offset + length - 1) + "\r\n", sink);
+        return send("GET", path, "", "Range: bytes=" + offset + "-" + (offset + length - 1) + "\r\n", sink);
     }
 
-    private Answer get(String path, String query, String headers, Sink sink) throws IOException {
+    private Answer send(String method, String path, String query, String headers, Sink sink) throws IOException {
         SocketChannel socket = open();
-        ByteBuffer head = ByteBuffer.wrap(signer.head("GET", path, query, 0, headers));
+        ByteBuffer head = ByteBuffer.wrap(signer.head(method, path, query, 0, headers));
         while (head.hasRemaining()) {
             socket.write(head);
         }

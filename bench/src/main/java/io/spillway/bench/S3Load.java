@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -203,6 +204,15 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
         });
     }
 
+    /** Each operation deletes the object whose number its own gives. */
+    Load.Client deletes(LongUnaryOperator object) {
+        S3Connection connection = connect();
+        return client(connection, number -> {
+            expect(204, connection.delete(path(object.applyAsLong(number))));
+            return 0;
+        });
+    }
+
     private long listAll(S3Connection connection) throws IOException {
         long keys = 0;
         Optional<String> token = Optional.of("");
@@ -262,11 +272,18 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
 
     /** Returns when the bucket has so many objects. Objects come in the order of their names, so the last one is asked for first. */
     void awaitAll(long objects) throws IOException {
+        awaitObject(objects - 1);
         try (S3Connection connection = connect()) {
-            while (connection.getBeginning(path(objects - 1), 1, (_, _) -> {}).status() != 206) {
+            while (listAll(connection) < objects) {
                 LockSupport.parkNanos(POLL.toNanos());
             }
-            while (listAll(connection) < objects) {
+        }
+    }
+
+    /** Returns when a GET of the object has succeeded. */
+    void awaitObject(long number) throws IOException {
+        try (S3Connection connection = connect()) {
+            while (connection.getBeginning(path(number), 1, (_, _) -> {}).status() != 206) {
                 LockSupport.parkNanos(POLL.toNanos());
             }
         }

@@ -1,0 +1,106 @@
+package io.spillway.bench;
+
+import io.spillway.bench.Measurement.Figure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A running appliance with one bucket that a policy protects. */
+record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
+    static final String BUCKET = "safe";
+    static final String TARGET = "cold";
+    static final Duration EVERY = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofMillis(20);
+    private static final Pattern CALLS = Pattern
+            .compile("(?m)^spillway_target_calls_total\\{.*operation=\"([^\"]+)\".*} (\\S+)$");
+    private static final double MIB = 1 << 20;
+
+    /** Stores no object inline, since those travel in the backup and need no copy. */
+    static ProtectedNode start(Bed bed, Path data) throws IOException, InterruptedException {
+        return new ProtectedNode(bed, bed.start(data, "store.inline-max=0B"));
+    }
+
+    S3Load s3() throws IOException {
+        return appliance.load(BUCKET);
+    }
+
+    /** Returns the recovery key, once everything is in the target. */
+    String protectTo(List<String> place) throws IOException, InterruptedException {
+        String added = bed.spillway(appliance,
+                Stream.concat(Stream.of("target", "add", TARGET, "--encryption", "on", "--json"), place.stream())
+                        .toArray(String[]::new));
+        protect("target: %s, every: %ds, history: 7d".formatted(TARGET, EVERY.toSeconds()));
+        // Each answer counts what waits, so it is not asked for often.
+        awaitCurrent(Duration.ofSeconds(2));
+        return field("recoveryKey", added);
+    }
+
+    void protect(String settings) throws IOException, InterruptedException {
+        Path policy = Files.writeString(appliance.data().resolveSibling("policy.yaml"), """
+                apiVersion: spillway/v1
+                policy: safe
+                applies: { containers: [%s] }
+                protect: { %s }
+                """.formatted(BUCKET, settings));
+        bed.spillway(appliance, "policy", "apply", policy.toString(), "--yes");
+        while (!status().contains("\"since\"")) {
+            Thread.sleep(POLL);
+        }
+    }
+
+    void awaitCurrent() throws IOException, InterruptedException {
+        awaitCurrent(POLL);
+    }
+
+    private void awaitCurrent(Duration poll) throws IOException, InterruptedException {
+        while (!recoveryPointAge().isZero()) {
+            Thread.sleep(poll);
+        }
+    }
+
+    /** Zero if the bucket would lose nothing. One without a recovery point has the age of the epoch. */
+    Duration recoveryPointAge() throws IOException {
+        String status = status();
+        return field("state", status).equals("current")
+                ? Duration.ZERO
+                : Duration.between(
+                        status.contains("\"recoveryPoint\"")
+                                ? Instant.parse(field("recoveryPoint", status))
+                                : Instant.EPOCH,
+                        Instant.now());
+    }
+
+    /** The requests to the target so far, by operation. */
+    Map<String, Double> calls() throws IOException {
+        return CALLS.matcher(appliance.get("/metrics")).results().collect(
+                Collectors.toMap(line -> line.group(1), line -> Double.valueOf(line.group(2)), Double::sum));
+    }
+
+    /** Reports the peak since the last call, and what a full collection leaves now. */
+    void memory(String when, Report report) throws IOException, InterruptedException {
+        report.add(new Figure("most RSS, " + when, "MiB", ProcessUsage.of(appliance.pid()).peakBytes() / MIB));
+        report.add(new Figure("live heap, " + when, "MiB", WaitingObjects.liveHeap(appliance) / MIB));
+        ProcessUsage.forgetPeak(appliance.pid());
+    }
+
+    private String status() throws IOException {
+        return appliance.get("/v1/protection/" + BUCKET);
+    }
+
+    private static String field(String name, String json) throws IOException {
+        return Pattern.compile("\"" + name + "\":\"([^\"]+)\"").matcher(json).results().findFirst()
+                .orElseThrow(() -> new IOException("the answer has no " + name + ": " + json)).group(1);
+    }
+
+    @Override
+    public void close() {
+        appliance.close();
+    }
+}
