@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
@@ -24,7 +26,11 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.StreamCommand.TakeLate;
 import io.spillway.cluster.directory.StreamCommand.TakeSection;
+import io.spillway.cluster.directory.TieringCommand.CommitPack;
 import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
+import io.spillway.cluster.directory.TieringCommand.PlanIntents;
+import io.spillway.cluster.directory.TieringCommand.ReleaseIntents;
+import io.spillway.cluster.directory.TieringCommand.Repack;
 import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
@@ -119,13 +125,26 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
      * already is passed over.
      */
     public Applied apply(LogPosition position, List<Operation> operations) {
-        return file.write(() -> PrefetchQueries.of(operations), database -> apply(database, position, operations));
+        return file.write(() -> PrefetchQueries.of(operations), database -> {
+            try {
+                return apply(database, position, operations, ContainerFile::isLarge);
+            } catch (OperationTable.NeedsSavepointException _) {
+                return apply(database, position, operations, _ -> false);
+            }
+        });
+    }
+
+    /** These change a pack's worth of versions, and are hardly ever refused. */
+    private static boolean isLarge(ContainerCommand command) {
+        return command instanceof PlanIntents || command instanceof CommitPack || command instanceof ReleaseIntents
+                || command instanceof Repack;
     }
 
     /** The outcomes, encoded, in the operations' order, with the bucket's pending work and usage afterwards. */
     public record Applied(List<byte[]> outcomes, ContainerWork work, ContainerReads.Counted usage) {}
 
-    private Applied apply(Database database, LogPosition position, List<Operation> operations) {
+    private Applied apply(Database database, LogPosition position, List<Operation> operations,
+            Predicate<ContainerCommand> withoutSavepoint) {
         Header header = this.header == null ? Header.load(database) : this.header;
         if (header.applied.index() >= position.index()) {
             return new Applied(
@@ -151,7 +170,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     moving = HandoffState.load(database, header);
                 } else if (moving.serves()) {
                     header.time = Math.max(header.time, operation.time().toEpochMilli());
-                    outcomes.add(apply(database, header, operation));
+                    outcomes.add(apply(database, header, operation, withoutSavepoint));
                 } else {
                     // Not remembered: the caller repeats the operation, under its id, in the bucket's next group.
                     outcomes.add(CommandCodec.encode(new Outcome.Refused(new Refusal.Moved())));
@@ -184,10 +203,11 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         return done;
     }
 
-    private static byte[] apply(Database database, Header header, Operation operation) {
+    private static byte[] apply(Database database, Header header, Operation operation,
+            Predicate<ContainerCommand> withoutSavepoint) {
         Header.Counts counts = header.counts();
         ContainerCommand command = (ContainerCommand) operation.command();
-        return OperationTable.answer(database, operation, header.time, () -> {
+        Supplier<Outcome> work = () -> {
             Outcome applied = ContainerApplier.apply(new Transaction(database, header, header.time,
                     operation.passed().toEpochMilli(), operation.clock().toEpochMilli(),
                     operation.origin().orElse(Origin.APPLIANCE)), command);
@@ -199,7 +219,10 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     || command instanceof TakeLate
                             ? applied
                             : header.overQuota(counts).<Outcome>map(Outcome.Refused::new).orElse(applied);
-        }, () -> header.restore(counts));
+        };
+        return withoutSavepoint.test(command)
+                ? OperationTable.answerWithoutSavepoint(database, operation, header.time, work)
+                : OperationTable.answer(database, operation, header.time, work, () -> header.restore(counts));
     }
 
     static ContainerWork work(Database database, Header header, boolean lifecycle) {

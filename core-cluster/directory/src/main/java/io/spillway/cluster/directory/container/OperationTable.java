@@ -50,18 +50,43 @@ public final class OperationTable {
      */
     public static byte[] answer(Database file, Operation operation, long now, Supplier<Outcome> command,
             Runnable undo) {
+        return answer(file, operation, now, () -> {
+            file.update("SAVEPOINT operation");
+            Outcome outcome = outcome(operation, command);
+            if (outcome instanceof Outcome.Refused) {
+                file.update("ROLLBACK TO operation");
+                undo.run();
+            }
+            file.update("RELEASE operation");
+            return outcome;
+        });
+    }
+
+    /**
+     * The same for a command of thousands of statements. Under a savepoint they take quadratic time in a file with triggers: after
+     * each one, SQLite walks the list of all pages that it has saved.
+     *
+     * @throws NeedsSavepointException if it is refused
+     */
+    static byte[] answerWithoutSavepoint(Database file, Operation operation, long now, Supplier<Outcome> command) {
+        return answer(file, operation, now, () -> {
+            Outcome outcome = outcome(operation, command);
+            if (outcome instanceof Outcome.Refused) {
+                throw new NeedsSavepointException();
+            }
+            return outcome;
+        });
+    }
+
+    /** The caller has to roll its whole transaction back, and repeat it with savepoints. */
+    static final class NeedsSavepointException extends RuntimeException {}
+
+    private static byte[] answer(Database file, Operation operation, long now, Supplier<Outcome> applied) {
         Optional<byte[]> known = find(file, operation.id());
         if (known.isPresent()) {
             return known.get();
         }
-        file.update("SAVEPOINT operation");
-        Outcome outcome = outcome(operation, command);
-        if (outcome instanceof Outcome.Refused) {
-            file.update("ROLLBACK TO operation");
-            undo.run();
-        }
-        file.update("RELEASE operation");
-        byte[] answer = CommandCodec.encode(outcome);
+        byte[] answer = CommandCodec.encode(applied.get());
         insert(file, operation.id(), now, answer);
         return answer;
     }
