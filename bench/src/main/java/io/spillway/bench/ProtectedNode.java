@@ -1,16 +1,15 @@
 package io.spillway.bench;
 
-import io.spillway.bench.Measurement.Figure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
+import io.spillway.bench.Measurement.Figure;
 
 /** A running appliance with one bucket that a policy protects. */
 record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
@@ -18,13 +17,16 @@ record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
     static final String TARGET = "cold";
     static final Duration EVERY = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(20);
-    private static final Pattern CALLS = Pattern
-            .compile("(?m)^spillway_target_calls_total\\{.*operation=\"([^\"]+)\".*} (\\S+)$");
+
     private static final double MIB = 1 << 20;
 
-    /** Stores no object inline, since those travel in the backup and need no copy. */
-    static ProtectedNode start(Bed bed, Path data) throws IOException, InterruptedException {
-        return new ProtectedNode(bed, bed.start(data, "store.inline-max=0B"));
+    /** Starts on a new data directory, whose bucket already has so many objects. */
+    static ProtectedNode with(Bed bed, Path data, long objects) throws IOException, InterruptedException {
+        try (Appliance empty = bed.start(data)) {
+            empty.load(BUCKET).createBucket();
+        }
+        BulkBucket.in(data, BUCKET).put(objects, 1);
+        return new ProtectedNode(bed, bed.start(data));
     }
 
     S3Load s3() throws IOException {
@@ -50,7 +52,7 @@ record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
                 protect: { %s }
                 """.formatted(BUCKET, settings));
         bed.spillway(appliance, "policy", "apply", policy.toString(), "--yes");
-        while (!status().contains("\"since\"")) {
+        while (!status().contains("\"since\":\"")) {
             Thread.sleep(POLL);
         }
     }
@@ -71,16 +73,10 @@ record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
         return field("state", status).equals("current")
                 ? Duration.ZERO
                 : Duration.between(
-                        status.contains("\"recoveryPoint\"")
+                        status.contains("\"recoveryPoint\":\"")
                                 ? Instant.parse(field("recoveryPoint", status))
                                 : Instant.EPOCH,
                         Instant.now());
-    }
-
-    /** The requests to the target so far, by operation. */
-    Map<String, Double> calls() throws IOException {
-        return CALLS.matcher(appliance.get("/metrics")).results().collect(
-                Collectors.toMap(line -> line.group(1), line -> Double.valueOf(line.group(2)), Double::sum));
     }
 
     /** Reports the peak since the last call, and what a full collection leaves now. */

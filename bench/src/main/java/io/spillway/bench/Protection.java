@@ -1,7 +1,5 @@
 package io.spillway.bench;
 
-import io.spillway.bench.Measurement.Figure;
-import io.spillway.bench.cloud.LongLine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -21,6 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
+import io.spillway.bench.Measurement.Figure;
+import io.spillway.bench.cloud.LongLine;
+
 /**
  * What history and continuous protection cost, and how fast the ways back are. The target is a MinIO across the long line.
  *
@@ -30,6 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List<Long> sizes,
         Duration time) implements Scenario {
     private static final Body SMALL = new Body(4096);
+    private static final Body MEDIUM = new Body(64 << 10);
     private static final Body LARGE = new Body(1 << 20);
     private static final int CLIENTS = 16;
     private static final int REPEATS = 3;
@@ -37,7 +39,7 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
     private static final int OVERWRITTEN_KEYS = 10_000;
     private static final Duration TURN = Duration.ofSeconds(1);
     private static final Duration SAMPLE = Duration.ofMillis(200);
-    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final Duration LONGEST = Duration.ofMinutes(10);
 
     enum Row {
         POINT, PUT, ROUNDS, ROLLBACK, RESTORE
@@ -59,8 +61,7 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
     }
 
     private void puts(Path data, Report report) throws IOException, InterruptedException {
-        try (ProtectedNode node = new ProtectedNode(bed, bed.start(data))) {
-            node.s3().createBucket();
+        try (ProtectedNode node = ProtectedNode.with(bed, data, 0)) {
             node.protect("history: 7d");
             S3Load plain = node.appliance().load("plain");
             S3Load kept = node.s3();
@@ -70,15 +71,15 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
             }
             for (S3Load s3 : List.of(plain, kept)) {
                 complete(load("warm-up", CLIENTS, Long.MAX_VALUE, bed.warmUp().dividedBy(2))
-                        .run(() -> overwrites(s3, OVERWRITTEN_KEYS)));
+                        .run(() -> overwrites(s3, SMALL, OVERWRITTEN_KEYS)));
             }
             for (int repeat = 0; repeat < 2 * REPEATS - 1; repeat++) {
                 for (int clients : List.of(1, CLIENTS)) {
                     String prefix = "/new-%d-%d-".formatted(repeat, clients);
                     byTurns("new keys", clients, () -> plain.puts(SMALL, number -> prefix + S3Load.key(number)),
                             () -> kept.puts(SMALL, number -> prefix + S3Load.key(number)), report);
-                    byTurns("overwrites", clients, () -> overwrites(plain, OVERWRITTEN_KEYS),
-                            () -> overwrites(kept, OVERWRITTEN_KEYS), report);
+                    byTurns("overwrites", clients, () -> overwrites(plain, SMALL, OVERWRITTEN_KEYS),
+                            () -> overwrites(kept, SMALL, OVERWRITTEN_KEYS), report);
                 }
             }
         }
@@ -95,8 +96,8 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
         return new Load(what, clients, count, time, OptionalLong.empty());
     }
 
-    private static Load.Client overwrites(S3Load s3, long keys) {
-        return s3.puts(SMALL, _ -> "/" + S3Load.key(ThreadLocalRandom.current().nextLong(keys)));
+    private static Load.Client overwrites(S3Load s3, Body body, long keys) {
+        return s3.puts(body, _ -> "/" + S3Load.key(ThreadLocalRandom.current().nextLong(keys)));
     }
 
     private static void complete(Measurement load) throws IOException {
@@ -141,8 +142,7 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
         }
 
         void recoveryPoint() throws IOException, InterruptedException {
-            try (ProtectedNode node = ProtectedNode.start(bed, folder.resolve("data"))) {
-                node.s3().createBucket();
+            try (ProtectedNode node = ProtectedNode.with(bed, folder.resolve("data"), 0)) {
                 String _ = node.protectTo(place);
                 List<Double> ages = Collections.synchronizedList(new ArrayList<>());
                 long begin = System.nanoTime();
@@ -177,18 +177,17 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
             String of = "%,d objects".formatted(objects);
             Path data = folder.resolve("data");
             Path key = folder.resolve("recovery-key");
-            try (ProtectedNode node = ProtectedNode.start(bed, data)) {
+            try (ProtectedNode node = ProtectedNode.with(bed, data, objects)) {
+                // The first GET after a restore reads this one: it is not inline, so it has to come from a pack.
                 S3Load s3 = node.s3();
-                s3.createBucket();
-                complete(load("fill", 4 * CLIENTS, objects, LONGEST).run(() -> s3.puts(new Body(256))));
-                ProcessUsage.forgetPeak(node.appliance().pid());
+                complete(load("last object", 1, 1, LONGEST).run(() -> s3.puts(MEDIUM, _ -> "/" + S3Load.key(objects))));
                 long begin = System.nanoTime();
                 Files.writeString(key, node.protectTo(place));
                 report.add(new Figure("first recovery point, " + of, "s", secondsSince(begin)));
                 node.memory("first recovery point, " + of, report);
             }
             // Restarted, so that the larger first copy has not warmed it up more.
-            try (ProtectedNode node = ProtectedNode.start(bed, data)) {
+            try (ProtectedNode node = new ProtectedNode(bed, bed.start(data))) {
                 if (rows.contains(Row.ROUNDS)) {
                     rounds(node, objects, of);
                 }
@@ -209,9 +208,9 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
             // The first one loads classes and opens connections.
             for (long round = -1; round < time.dividedBy(ProtectedNode.EVERY); round++) {
                 ProcessUsage used = ProcessUsage.of(node.appliance().pid());
-                Map<String, Double> calls = node.calls();
+                Map<String, Long> kinds = line.requestsByKind();
                 LongLine.Traffic before = line.traffic();
-                complete(load("changes", 1, CHANGES, LONGEST).run(() -> overwrites(s3, objects)));
+                complete(load("changes", 1, CHANGES, LONGEST).run(() -> overwrites(s3, MEDIUM, objects)));
                 while (line.traffic().requests() == before.requests()) {
                     Thread.sleep(5);
                 }
@@ -225,8 +224,11 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
                             ProcessUsage.of(node.appliance().pid()).since(used).cpuSeconds()));
                     report.add(new Figure(what, "KiB up", traffic.up() / 1024.0));
                     report.add(new Figure(what, "requests", (double) traffic.requests()));
-                    node.calls().forEach((operation, count) -> report
-                            .add(new Figure(what, operation, count - calls.getOrDefault(operation, 0.0))));
+                    Map<String, Long> now = line.requestsByKind();
+                    for (String kind : List.of("PUT", "LIST", "GET", "HEAD", "POST", "DELETE")) {
+                        report.add(new Figure(what, kind,
+                                (double) (now.getOrDefault(kind, 0L) - kinds.getOrDefault(kind, 0L))));
+                    }
                 }
             }
             node.memory("rounds, " + of, report);
@@ -271,7 +273,7 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
             report.add(new Figure("restore command, " + of, "s", secondsSince(begin)));
             report.add(new Figure("most RSS, restore command, " + of, "MiB", usage.peakBytes() / (double) (1 << 20)));
             try (ProtectedNode node = new ProtectedNode(bed, bed.start(data))) {
-                node.s3().awaitObject(objects - 1);
+                node.s3().awaitObject(objects);
                 report.add(new Figure("restore to first GET, " + of, "s", secondsSince(begin)));
                 node.memory("restored node, " + of, report);
             }

@@ -16,9 +16,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,8 @@ public final class LongLine implements AutoCloseable {
     private static final long LEAD = Duration.ofMillis(15).toNanos();
     private static final List<ByteBuffer> METHODS = Stream.of("GET /", "PUT /", "HEAD /", "POST /", "DELETE /")
             .map(StandardCharsets.US_ASCII::encode).toList();
+
+    private static final Pattern LISTING = Pattern.compile("GET /[^/? ]+/?\\?");
 
     /** The rates are bytes per second in each direction. */
     public record Shape(Duration roundTrip, double connectionRate, double totalRate) {
@@ -76,6 +81,7 @@ public final class LongLine implements AutoCloseable {
     private final Direction up = new Direction();
     private final Direction down = new Direction();
     private final AtomicLong requests = new AtomicLong();
+    private final Map<String, Long> kinds = new ConcurrentHashMap<>();
     private final AtomicLong connections = new AtomicLong();
     private final long origin = System.nanoTime();
     private volatile Shape shape = Shape.NONE;
@@ -103,6 +109,16 @@ public final class LongLine implements AutoCloseable {
 
     public Traffic traffic() {
         return new Traffic(requests.get(), connections.get(), up.bytes.get(), down.bytes.get());
+    }
+
+    /** The requests so far by method. A GET of a bucket, which is a listing, counts as {@code LIST}. */
+    public Map<String, Long> requestsByKind() {
+        return Map.copyOf(kinds);
+    }
+
+    private static String kindOf(ByteBuffer request) {
+        String start = StandardCharsets.US_ASCII.decode(request.slice(0, Math.min(request.limit(), 128))).toString();
+        return LISTING.matcher(start).lookingAt() ? "LIST" : start.substring(0, start.indexOf(' '));
     }
 
     private long now() {
@@ -236,6 +252,7 @@ public final class LongLine implements AutoCloseable {
             }
             if (direction.equals(up) && METHODS.stream().anyMatch(method -> method.mismatch(bytes) == method.limit())) {
                 requests.incrementAndGet();
+                kinds.merge(kindOf(bytes), 1L, Long::sum);
             }
             direction.bytes.addAndGet(count);
             direction.busyUntil = Math.max(direction.busyUntil, now) + (long) (count * 1e9 / shape.totalRate());
