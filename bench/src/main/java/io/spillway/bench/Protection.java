@@ -191,7 +191,7 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
                 if (rows.contains(Row.ROUNDS)) {
                     rounds(node, objects, of);
                 }
-                for (int repeat = 0; rows.contains(Row.ROLLBACK) && repeat < REPEATS; repeat++) {
+                if (rows.contains(Row.ROLLBACK)) {
                     rollBack(node, objects / 10, of);
                 }
                 node.awaitCurrent();
@@ -232,28 +232,34 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
                 }
             }
             node.memory("rounds, " + of, report);
-            LongLine.Traffic before = line.traffic();
-            Thread.sleep(ProtectedNode.EVERY.multipliedBy(2));
-            report.add(new Figure("two idle rounds, " + of, "requests",
-                    (double) line.traffic().since(before).requests()));
+            for (int round = 0; round < 2; round++) {
+                LongLine.Traffic before = line.traffic();
+                Thread.sleep(ProtectedNode.EVERY);
+                report.add(
+                        new Figure("idle round, " + of, "requests", (double) line.traffic().since(before).requests()));
+            }
         }
 
-        /** Overwrites or deletes every tenth object. */
-        private void rollBack(ProtectedNode node, long damaged, String of) throws IOException, InterruptedException {
+        /** Overwrites or deletes every tenth object, rolls that back, undoes the rollback, and rolls back again. */
+        private void rollBack(ProtectedNode node, long changed, String of) throws IOException, InterruptedException {
             S3Load s3 = node.s3();
-            String what = "rollback of %,d among %s".formatted(damaged, of);
+            String what = "rollback of %,d among %s".formatted(changed, of);
             Instant intact = Instant.now().truncatedTo(ChronoUnit.MILLIS);
             Thread.sleep(SAMPLE);
-            complete(load("overwrites", CLIENTS, damaged / 2, LONGEST)
-                    .run(() -> s3.puts(SMALL, number -> "/" + S3Load.key(20 * number))));
-            complete(load("deletes", CLIENTS, damaged / 2, LONGEST).run(() -> s3.deletes(number -> 20 * number + 10)));
+            complete(load("overwrites", 4 * CLIENTS, changed / 2, LONGEST)
+                    .run(() -> s3.puts(new Body(64), number -> "/" + S3Load.key(20 * number))));
+            complete(load("deletes", 4 * CLIENTS, changed / 2, LONGEST)
+                    .run(() -> s3.deletes(number -> 20 * number + 10)));
+            Instant damaged = Instant.now().truncatedTo(ChronoUnit.MILLIS);
             ProcessUsage.forgetPeak(node.appliance().pid());
-            long begin = System.nanoTime();
-            String answer = bed.spillway(node.appliance(), "bucket", "rollback", ProtectedNode.BUCKET, "--to",
-                    intact.toString(), "--yes", "--wait");
-            report.add(new Figure(what, "s", secondsSince(begin)));
-            if (!answer.contains("Rolled back %,d keys".formatted(damaged / 2 * 2))) {
-                throw new IOException("the " + what + " printed: " + answer);
+            for (Instant moment : List.of(intact, damaged, intact)) {
+                long begin = System.nanoTime();
+                String answer = bed.spillway(node.appliance(), "bucket", "rollback", ProtectedNode.BUCKET, "--to",
+                        moment.toString(), "--yes", "--wait");
+                report.add(new Figure(what, "s", secondsSince(begin)));
+                if (!answer.contains("Rolled back %,d keys".formatted(changed / 2 * 2))) {
+                    throw new IOException("the " + what + " printed: " + answer);
+                }
             }
             node.memory(what, report);
         }
