@@ -21,6 +21,7 @@ import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
+import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.ObjectCommand.DeleteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
@@ -134,10 +135,10 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         });
     }
 
-    /** These change a pack's worth of versions, and are hardly ever refused. */
+    /** These change many versions, and are hardly ever refused. */
     private static boolean isLarge(ContainerCommand command) {
         return command instanceof PlanIntents || command instanceof CommitPack || command instanceof ReleaseIntents
-                || command instanceof Repack;
+                || command instanceof Repack || command instanceof HistoryCommand.RollBack;
     }
 
     /** The outcomes, encoded, in the operations' order, with the bucket's pending work and usage afterwards. */
