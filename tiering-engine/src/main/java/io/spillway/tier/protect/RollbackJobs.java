@@ -133,10 +133,11 @@ public final class RollbackJobs extends JobRunner<Rollback> {
                 run.checkpoint(job -> job.startedAt(before));
             }
             long saved = host().ticker().nanos();
+            var pages = new Differences(history, selection, run.job().cursor());
             boolean more = true;
             while (more && !run.throttle().isStopped()
                     && host().ticker().since(saved).compareTo(CHECKPOINT_EVERY) < 0) {
-                more = page(run, selection);
+                more = page(run, selection, pages);
             }
             JobState end = run.state() == JobState.PLANNING ? JobState.READY : JobState.DONE;
             boolean ended = !more;
@@ -158,11 +159,11 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     /** Returns whether another page follows. */
-    private boolean page(JobRun<Rollback> run, Rollback.Selection selection)
-            throws ObjectStoreException, JobRefusedException {
+    private boolean page(JobRun<Rollback> run, Rollback.Selection selection, Differences pages)
+            throws ObjectStoreException, JobRefusedException, InterruptedException {
         ContainerRef bucket = selection.container();
         requireReach(bucket, selection.bucket(), selection.moment());
-        History.Steps page = history.differences(bucket, selection.moment(), selection.prefix(), run.job().cursor());
+        History.Steps page = pages.next();
         boolean anyLost = !chunks.lostVolumes().isEmpty();
         List<Step> steps = new ArrayList<>();
         List<ObjectKey> keys = new ArrayList<>();

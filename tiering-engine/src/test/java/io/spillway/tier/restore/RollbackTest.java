@@ -186,6 +186,21 @@ class RollbackTest extends ProtectedScenario {
     }
 
     @Test
+    void renamesAcrossPagesAreUndone() throws Exception {
+        protect(HISTORY);
+        for (int i = 0; i < History.MAX_KEYS + 10; i++) {
+            node.put("m" + i, bytes(i, 10));
+        }
+        Map<String, String> before = contents();
+        Instant good = moment();
+        for (int i = 0; i < History.MAX_KEYS + 10; i++) {
+            node.rename("m" + i, (i % 2 == 0 ? "a" : "z") + i);
+        }
+        assertThat(rollBack(good).done().failures()).isZero();
+        assertThat(contents()).isEqualTo(before);
+    }
+
+    @Test
     void aRollbackCanBeUndoneAfterAShortHistoryHasMovedOn() throws Exception {
         protect("{ history: 10m }");
         node.put("other", bytes(1, SMALL));
