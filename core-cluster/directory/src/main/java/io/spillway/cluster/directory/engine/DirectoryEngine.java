@@ -382,6 +382,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         return new DirectoryRemoteObjects(router);
     }
 
+    @Override
     public Candidates candidates() {
         return new DirectoryCandidates(router);
     }

@@ -21,7 +21,6 @@ import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.directory.container.ContainerReads;
 
 /** History and protection, over the container files. */
