@@ -107,7 +107,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
         return job;
     }
 
-    /** Has a bucket's refetch begin anew, because other versions have become current. One that is paused or cancelled stays so. */
+    /** Restarts a bucket's refetch, because other versions have become current. One that is paused or cancelled stays so. */
     public synchronized void repeatRefetch(ContainerRef bucket) throws ObjectStoreException {
         Optional<Job> last = find(bucket.value())
                 .filter(job -> job.kind == Kind.REFETCH && job.state != JobState.CANCELLED);
