@@ -108,7 +108,7 @@ public final class Restore {
     /**
      * Restores without fencing: the targets are only read.
      *
-     * @throws RestoreException also if their owner has made new backups meanwhile and removed some that were to be read
+     * @throws RestoreException also if their owner has again and again replaced a backup while it was read
      */
     public RestoreReport rehearse(DirectoryRebuild rebuild, LostObjects lost)
             throws RestoreException, CloudException, IOException {
@@ -219,7 +219,7 @@ public final class Restore {
 
     private Optional<Found> first(BackupSources sources, Mode mode, Supplier<List<Found>> backups,
             BackupReader.Taker taker) throws RestoreException, CloudException, IOException {
-        return mode == Mode.READ_ONLY
+        return mode == Mode.READ_ONLY || mode == Mode.REHEARSAL
                 ? sources.firstBesideOwner(backups, taker, unusable::add)
                 : sources.first(backups.get(), taker, unusable::add);
     }

@@ -27,6 +27,8 @@ import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -72,8 +74,9 @@ class IncrementalBackupTest extends RestoreScenario {
         }
     }
 
-    @Test
-    void aReadOnlyRestoreListsABucketAgainWhoseBackupWasPrunedMeanwhile() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aViewOrRehearsalListsABucketAgainWhoseBackupWasPrunedMeanwhile(boolean rehearsal) throws Exception {
         try (TestNode node = open()) {
             node.createBucket();
             node.put("first", new byte[0]);
@@ -87,10 +90,12 @@ class IncrementalBackupTest extends RestoreScenario {
                         backUp(node);
                     }).doesNotThrowAnyException());
 
-            RestoreReport report = restore.readOnly(Instant.MAX,
-                    DirectoryRebuilder.begin(new DirectoryRebuilder.Settings(folder.resolve("view/directory"), Set.of(),
-                            new Graces(TestNode.GARBAGE_GRACE), new DirectoryRebuilder.Secrets.Dropped()), clock),
-                    _ -> {});
+            var rebuild = DirectoryRebuilder
+                    .begin(new DirectoryRebuilder.Settings(folder.resolve("view/directory"), Set.of(),
+                            new Graces(TestNode.GARBAGE_GRACE), new DirectoryRebuilder.Secrets.Dropped()), clock);
+            RestoreReport report = rehearsal
+                    ? restore.rehearse(rebuild, _ -> {})
+                    : restore.readOnly(Instant.MAX, rebuild, _ -> {});
 
             assertThat(backups(node.cloud())).doesNotContain(listed);
             assertThat(report.unusable()).isEmpty();
