@@ -3,6 +3,8 @@ package io.spillway.system.pages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -79,7 +81,8 @@ class ProtectionPagesIT {
             ui.shows("photos as of");
             console.go("/protection/photos");
             ui.button("Purge the history…").click();
-            console.page().fill("[name=before]", "2100-01-01T00:00");
+            console.page().fill("[name=before]",
+                    LocalDateTime.now(ZoneId.systemDefault()).plusSeconds(1).withNano(0).toString());
             ui.submit("Destroy for good");
             console.go(past);
             ui.shows("The history of bucket photos begins at");
