@@ -93,11 +93,11 @@ class ObjectUploaderTest extends TwoSites {
     }
 
     @Test
-    void lostRequestsLostAnswersAndStragglersAreRepeated() throws Exception {
+    void lostRequestsAndLostAnswersAreRepeated() throws Exception {
         pair();
         b.fail((call, bytes) -> {
             int number = number(bytes);
-            if (number == 2 || number == 8 && gate.join()) {
+            if (number == 2) {
                 throw new IOException("lost on its way");
             }
             byte[] answer = call.run();
@@ -108,7 +108,24 @@ class ObjectUploaderTest extends TwoSites {
         });
         a.put(BUCKET, "large", LARGE);
         awaitEqual(a, b, BUCKET);
-        assertThat(pieces).hasValueGreaterThanOrEqualTo(8 + 3);
+        assertThat(pieces).hasValueGreaterThanOrEqualTo(8 + 2);
+    }
+
+    /** One piece at a time: beside others, a pause of the process would use up the few repeats that a lane allows. */
+    @Test
+    void aStragglerIsRepeated() throws Exception {
+        pair();
+        a.put(BUCKET, "usual", bytes(MIB, 1));
+        awaitEqual(a, b, BUCKET);
+        b.fail((call, bytes) -> {
+            if (number(bytes) == 1 && gate.join()) {
+                throw new IOException("lost on its way");
+            }
+            return call.run();
+        });
+        a.put(BUCKET, "straggler", bytes(MIB, 2));
+        awaitEqual(a, b, BUCKET);
+        assertThat(pieces).hasValueGreaterThanOrEqualTo(2);
     }
 
     @Test
