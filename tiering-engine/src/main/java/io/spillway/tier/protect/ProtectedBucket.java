@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -51,6 +52,9 @@ public final class ProtectedBucket {
     private static final Duration REVIEW_EVERY = Duration.ofHours(6);
     /** Each release takes a backup of its own. */
     private static final Duration RELEASE_EVERY = Duration.ofMinutes(10);
+    /** So many bytes fill their packs, so uploading them between two rounds adds hardly a request. */
+    private static final long WORTH_AN_UPLOAD = 64 << 20;
+    private static final int LOOKS_IN_A_ROUND = 5;
     private static final Instant AFTER_SEED = Instant.EPOCH.plusMillis(1);
 
     private final ProtectionPorts ports;
@@ -60,12 +64,16 @@ public final class ProtectedBucket {
     private final ContainerEntry bucket;
     private final ProtectionAlarms alarms;
     private final AtomicBoolean running = new AtomicBoolean();
+    /** Held while copies are planned and started, so that newer writes do not take the slots of older ones. */
+    private final Semaphore starting = new Semaphore(1);
+    private long nextLook = System.nanoTime();
     private volatile PolicyVersion policy;
     private volatile boolean frozen;
     private volatile boolean configured;
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
     private volatile Instant reviewed = Instant.EPOCH;
+    private long backupNanos;
     private long due = System.nanoTime();
     private Instant released = Instant.EPOCH;
     /** The last version of the first copy that was planned, and an intent of its page. */
@@ -133,6 +141,36 @@ public final class ProtectedBucket {
         return isDue;
     }
 
+    /** True a few times in each interval. */
+    boolean isTimeToLook() {
+        boolean isTime = System.nanoTime() - nextLook >= 0;
+        if (isTime) {
+            nextLook = System.nanoTime() + wanted().every().toNanos() / LOOKS_IN_A_ROUND;
+        }
+        return isTime && wanted().target().isPresent();
+    }
+
+    /** Keeps the line busy between rounds and during their backups, so that a round finds little left. */
+    void uploadAhead() {
+        try {
+            History.State state = ports.history().state(ref());
+            Optional<Target> target = target(state).filter(found -> state.progress().oldest().isPresent()
+                    && !ports.breaker().pauses(found.name()) && ports.targets().rest(found.name()).isEmpty());
+            if (target.isPresent()) {
+                boolean _ = startCopies(target.get(), WORTH_AN_UPLOAD);
+            }
+        } catch (ObjectStoreException e) {
+            LOG.debug("The copies of bucket {} wait for its next round: {}", bucket.name(), e.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Optional<Target> target(History.State state) {
+        return state.target().flatMap(ports.targets()::find)
+                .filter(found -> state.writing() && !ended && ports.targets().evacuation(found.name()).isEmpty());
+    }
+
     /** False while the last round is still running. */
     boolean begin() {
         return running.compareAndSet(false, true);
@@ -154,9 +192,8 @@ public final class ProtectedBucket {
 
     void round() {
         try {
-            Optional<Target> target = state().target().flatMap(ports.targets()::find)
-                    .filter(found -> !ended && ports.targets().evacuation(found.name()).isEmpty());
-            if (target.isPresent() && ports.history().state(ref()).writing()) {
+            Optional<Target> target = target(state());
+            if (target.isPresent()) {
                 round(target.get());
             }
         } catch (ObjectStoreException | IOException e) {
@@ -180,7 +217,9 @@ public final class ProtectedBucket {
                 copy(target);
             }
             try {
+                long begun = System.nanoTime();
                 failure = backUp(target);
+                backupNanos = System.nanoTime() - begun;
             } catch (CloudException e) {
                 ports.breaker().failed(target, e);
                 failure = Optional.of(String.valueOf(e.getMessage()));
@@ -195,30 +234,51 @@ public final class ProtectedBucket {
 
     private void copy(Target target) throws ObjectStoreException, InterruptedException {
         Instant begun = ports.clock().instant();
-        long end = System.nanoTime() + wanted().every().toNanos();
-        Optional<Queued> last = Optional.empty();
-        List<Intent> planned = new ArrayList<>();
-        for (int met = 0; met < MAX_PLANNED; met += PAGE) {
-            List<Queued> page = queue.page(ref(), Standing.WAITING, last.map(Queued::time).orElse(AFTER_SEED),
-                    last.map(ProtectedBucket::id), PAGE);
-            planned.addAll(plan(page, target,
-                    new Cause.ByRequest(Cause.ByRequest.PROTECT, begun.truncatedTo(ChronoUnit.MILLIS))));
-            if (page.size() < PAGE) {
-                break;
-            }
-            last = Optional.of(page.getLast());
-        }
-        moves.start(planned, wanted().every());
+        // Leaves time for the backup, so that a bucket that is behind still publishes a point in every interval.
+        long every = wanted().every().toNanos();
+        long end = System.nanoTime() + every - Math.min(backupNanos, every / 2);
+        boolean started = startCopies(target, 0);
         boolean seeds = true;
         for (Progress now = progress(); !ended && end - System.nanoTime() > 0 && !ports.breaker().pauses(target.name())
                 && (now.seeding()
                         || now.oldest().filter(oldest -> !oldest.isAfter(begun)).isPresent()); now = progress()) {
+            started = started || startCopies(target, 0);
             if (now.seeding()) {
                 queue.seed(ref());
             } else {
                 seeds = seeds && planFirstCopy(target);
                 Thread.sleep(POLL);
             }
+        }
+    }
+
+    /** Plans and starts the copies of new writes, if a page of them has so many bytes. Returns false if another thread is at it. */
+    private boolean startCopies(Target target, long leastBytes) throws ObjectStoreException, InterruptedException {
+        if (!starting.tryAcquire()) {
+            return false;
+        }
+        try {
+            var cause = new Cause.ByRequest(Cause.ByRequest.PROTECT,
+                    ports.clock().instant().truncatedTo(ChronoUnit.MILLIS));
+            Optional<Queued> last = Optional.empty();
+            List<Intent> planned = new ArrayList<>();
+            for (int met = 0; met < MAX_PLANNED; met += PAGE) {
+                List<Queued> page = queue.page(ref(), Standing.WAITING, last.map(Queued::time).orElse(AFTER_SEED),
+                        last.map(ProtectedBucket::id), PAGE);
+                if (page.stream().map(Queued::version).filter(version -> !version.intended())
+                        .mapToLong(version -> version.generation().length()).sum() < leastBytes) {
+                    break;
+                }
+                planned.addAll(plan(page, target, cause));
+                if (page.size() < PAGE) {
+                    break;
+                }
+                last = Optional.of(page.getLast());
+            }
+            moves.start(planned, wanted().every());
+            return true;
+        } finally {
+            starting.release();
         }
     }
 
@@ -251,7 +311,7 @@ public final class ProtectedBucket {
             mark(sorted, standing);
         }
         List<Generation> waiting = sorted.getOrDefault(Standing.WAITING, List.of()).stream()
-                .map(queued -> queued.version().generation()).toList();
+                .filter(queued -> !queued.version().intended()).map(queued -> queued.version().generation()).toList();
         return waiting.isEmpty()
                 ? List.of()
                 : ports.journal().plan(ref(), waiting, cause,

@@ -82,6 +82,8 @@ public final class Protector implements AutoCloseable {
                 if (bucket.begin()) {
                     rounds.execute(bucket::round);
                 }
+            } else if (rounds.getQueue().isEmpty() && bucket.isTimeToLook()) {
+                rounds.execute(bucket::uploadAhead);
             }
         }
     }
