@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state {@code current}: nothing; {@code trailing}: the writes since the recovery point; {@code behind}: the same, with an alarm;
  *        {@code copying}: there is no recovery point yet; {@code unprotected}: no target protects it; {@code replica};
- *        {@code deleted}; or {@code unknown}, if the bucket cannot be read
+ *        {@code view}, in a read-only restore; {@code deleted}; or {@code unknown}, if the bucket cannot be read
  * @param recoveryPoint every write that was acknowledged before it can be restored, unless it is held or lost
  * @param cause why it is behind
  * @param waiting versions that have yet to reach the target
@@ -56,7 +56,7 @@ public record ProtectionAnswer(String bucket, String state, @Nullable String tar
     /**
      * An object, or a folder if it has no {@code version}.
      *
-     * @param changed whether the key holds something else now, or nothing
+     * @param changed whether the key holds something else now, or nothing; of a folder, whether anything in it was written since
      */
     @Serdeable
     public record Entry(String key, @Nullable String version, long bytes, @Nullable Instant modified,
@@ -72,6 +72,7 @@ public record ProtectionAnswer(String bucket, String state, @Nullable String tar
                     : "writes since " + recoveryPoint.truncatedTo(ChronoUnit.SECONDS);
             case "copying" -> "all that is not yet copied";
             case "replica" -> "nothing that the primary has";
+            case "view" -> "nothing: this is a read-only view";
             case "deleted" -> "its history";
             case "unprotected" -> "all that is not tiered";
             default -> "unknown";

@@ -42,7 +42,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "extract", description = {
+@Command(name = "extract", modelTransformer = TargetOptions.ForReading.class, description = {
         "Salvages files from the packs in a target, without an appliance or a backup. Only reads the target.",
         "Packs know nothing of deletes, renames, metadata or server-side encryption, so check the files before you use them."}, footer = {
                 "%nExample:", "  spillway target extract --from archive --type directory --path /mnt/archive \\",

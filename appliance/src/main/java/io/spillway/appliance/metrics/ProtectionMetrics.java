@@ -52,7 +52,7 @@ final class ProtectionMetrics {
     }
 
     private static DoubleStream age(ProtectionAnswer bucket, Instant now) {
-        if (List.of("unprotected", "replica", "deleted").contains(bucket.state())) {
+        if (List.of("unprotected", "replica", "view", "deleted").contains(bucket.state())) {
             return DoubleStream.empty();
         }
         return DoubleStream.of(bucket.recoveryPoint() == null

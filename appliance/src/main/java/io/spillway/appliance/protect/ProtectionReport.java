@@ -12,12 +12,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.spillway.admin.ProtectionAnswer;
+import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.protect.ProtectionAlarms;
@@ -36,8 +38,11 @@ public final class ProtectionReport {
     private final PolicyRegistry policies;
     private final Recalls buckets;
     private final Clock clock;
+    private final boolean view;
 
-    ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls buckets, Clock clock) {
+    ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls buckets, Clock clock,
+            DataDirectory directory) {
+        this.view = ReadOnlyView.isAt(directory.path());
         this.engine = engine;
         this.history = engine.protector().history();
         this.policies = policies;
@@ -129,7 +134,10 @@ public final class ProtectionReport {
         }
     }
 
-    private static String state(History.State state, boolean hasAlarm) {
+    private String state(History.State state, boolean hasAlarm) {
+        if (view) {
+            return "view";
+        }
         if (!state.writing() || state.target().isEmpty()) {
             return state.writing() ? "unprotected" : "replica";
         }

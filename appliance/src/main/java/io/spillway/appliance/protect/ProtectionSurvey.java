@@ -26,7 +26,7 @@ public final class ProtectionSurvey {
     /** The status is for one screen. */
     private static final int MAX_IN_STATUS = 10;
     private static final List<String> WORST_FIRST = List.of("unknown", "behind", "copying", "trailing", "unprotected",
-            "current", "replica", "deleted");
+            "current", "replica", "view", "deleted");
 
     private final ProtectionReport report;
     private final Clock clock;

@@ -76,4 +76,10 @@ class PackExtractTest extends DisasterScenario {
         assertThat(folder.resolve("out/newest/default/docs/text")).hasBinaryContent(text);
         assertThat(extract("cold", "none", "no/such").err()).contains("has no pack");
     }
+
+    @Test
+    void theHelpLeavesOutOptionsForWriting() {
+        assertThat(CommandRun.of("target", "extract", "--help").out()).contains("--endpoint")
+                .doesNotContain("--pack-size");
+    }
 }

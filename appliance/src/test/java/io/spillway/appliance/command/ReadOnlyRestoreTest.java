@@ -111,6 +111,7 @@ class ReadOnlyRestoreTest extends DisasterScenario {
                 assertThat(run(view, change).err()).as(change).contains("read-only");
             }
             assertThat(run(view, "policy list").out()).doesNotContain("docs");
+            assertThat(run(view, "bucket protection docs").out()).contains("read-only view");
             assertThat(run(view, "status").out()).contains(answer.safeUntil().toString());
             assertThat(run(view, "key create --account default").code()).isZero();
             CommandRun export = run(view, "bucket export docs " + folder.resolve("export") + " --yes --wait");

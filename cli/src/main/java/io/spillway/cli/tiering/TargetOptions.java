@@ -6,12 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cloud.api.network.Network;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.CredentialsFile;
+import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** What a target is. */
@@ -72,6 +75,19 @@ public final class TargetOptions {
     @Option(names = "--layout", paramLabel = "packs|native", description = "The layout of new objects (default: packs). native stores each object unchanged under its own name,"
             + " readable by any S3 client; it needs a versioned bucket and is never encrypted.")
     private Optional<String> layout = Optional.empty();
+
+    /** Hides the options for new data. They are still accepted, so that the words of {@code target add} can be pasted. */
+    public static final class ForReading implements IModelTransformer {
+        @Override
+        public CommandSpec transform(CommandSpec command) {
+            for (String name : List.of("--class", "--encryption", "--compression", "--pack-size", "--pack-objects",
+                    "--layout")) {
+                var option = command.findOption(name);
+                command.remove(option).addOption(option.toBuilder().hidden(true).build());
+            }
+            return command;
+        }
+    }
 
     /** The body of the request that adds it. */
     Map<String, Object> request(String name, Map<String, String> more) throws CredentialsException {

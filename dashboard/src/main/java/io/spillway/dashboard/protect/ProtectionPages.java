@@ -12,6 +12,7 @@ import gg.jte.generated.precompiled.protect.JtebucketGenerated;
 import gg.jte.generated.precompiled.protect.JtepastGenerated;
 import gg.jte.generated.precompiled.protect.JteprotectionGenerated;
 import gg.jte.generated.precompiled.protect.JterollbackGenerated;
+import gg.jte.generated.precompiled.protect.JteunreachedGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.HttpStatus;
@@ -80,8 +81,16 @@ public class ProtectionPages {
         var folder = new PastFolder(link(visit, bucket), moment(query(request, "asOf")), query(request, "prefix"));
         Map<String, String> wanted = new HashMap<>(Map.of("asOf", folder.asOf().toString(), "prefix", folder.prefix()));
         request.getParameters().getFirst("after").ifPresent(after -> wanted.put("after", after));
-        ProtectionAnswer.Listing page = visit.call(ProtectionCalls.objects(bucket, wanted));
-        return Visit.show(out -> JtepastGenerated.render(out, null, visit, NamespaceName.local(bucket), folder, page));
+        try {
+            ProtectionAnswer.Listing page = visit.call(ProtectionCalls.objects(bucket, wanted));
+            return Visit
+                    .show(out -> JtepastGenerated.render(out, null, visit, NamespaceName.local(bucket), folder, page));
+        } catch (RefusedException e) {
+            // Throws if the bucket is the cause, and not the moment.
+            String name = visit.call(ProtectionCalls.show(bucket)).bucket();
+            return Visit.show(out -> JteunreachedGenerated.render(out, null, visit, name, folder,
+                    String.valueOf(e.getMessage())));
+        }
     }
 
     /** The key and the prefix come in the query, since a form would change their line breaks. */

@@ -79,6 +79,7 @@ class WorkOfManyGroupsIT {
             aBudgetCountsTheMovesOfAllLeaders();
             aQuotaCountsTheBucketsOfAllGroups();
             aMovedBucketIsRecalled();
+            aMovedBucketKeepsItsHistoryAndItsRounds();
             aRunOutlivesALeader();
             aGroupWithoutAQuorumStopsOnlyItsBuckets();
             aSecondSiteTakesOver();
@@ -186,6 +187,40 @@ class WorkOfManyGroupsIT {
         ask("recall", "raw-1", "--prefix=", "--yes", "--wait");
         assertThat(ask("status").get("recalledToday").asInt()).isEqualTo(2 * OBJECTS);
         ask("cluster", "move", "raw-1", "--to", 1, "--wait");
+    }
+
+    private void aMovedBucketKeepsItsHistoryAndItsRounds() throws Exception {
+        try (Bucket bucket = nodes.bucket(STORAGE, "safe")) {
+            bucket.create();
+            bucket.put("k", bytes("good"));
+            ask("cluster", "move", "safe", "--to", 3, "--wait");
+            ask("policy", "apply", Files.writeString(folder.resolve("safe.yaml"), """
+                    apiVersion: spillway/v1
+                    policy: safe
+                    applies: { containers: [safe] }
+                    protect: { target: cold, every: 10s, history: 7d }
+                    """), "--yes");
+            awaitRecoveryPoint();
+            Instant good = Instant.now().minusMillis(1);
+            bucket.put("k", bytes("bad"));
+            ask("cluster", "move", "safe", "--to", 4, "--wait");
+            bucket.put("later", bytes("later"));
+            awaitRecoveryPoint();
+            ask("bucket", "rollback", "safe", "--to", good, "--yes", "--wait");
+            assertThat(bucket.keys()).containsExactly("k");
+            assertThat(bucket.read("k")).hasValue(bytes("good"));
+            bucket.delete("k");
+        }
+        ask("policy", "remove", "safe", "--yes");
+        ask("bucket", "history", "purge", "safe", "--before", Instant.now(), "--yes");
+        try (S3Client s3 = nodes.atOneName()) {
+            s3.deleteBucket(request -> request.bucket("safe"));
+        }
+    }
+
+    private void awaitRecoveryPoint() throws IOException {
+        Poll.awaitThat("a round", TIMEOUT,
+                () -> ask("bucket", "protection", "safe").findValuesAsText("state").contains("current"));
     }
 
     private void aRunOutlivesALeader() throws Exception {

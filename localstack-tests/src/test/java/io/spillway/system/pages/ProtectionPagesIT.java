@@ -86,6 +86,7 @@ class ProtectionPagesIT {
             ui.submit("Destroy for good");
             console.go(past);
             ui.shows("The history of bucket photos begins at");
+            assertThat(console.page().isVisible("#as-of")).isTrue();
 
             cli.done("namespace create lab");
             cli.done("key create --account research --namespace lab");

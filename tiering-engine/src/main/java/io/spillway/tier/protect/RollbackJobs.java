@@ -44,7 +44,9 @@ public final class RollbackJobs extends JobRunner<Rollback> {
 
     /** Writes a version again as the current one of its key. */
     public interface Copier {
-        void copyOnTop(ContainerRef bucket, ObjectKey key, VersionId version) throws ObjectStoreException;
+        /** Returns false, and changes nothing, if a client has written the key meanwhile. */
+        boolean copyOnTop(ContainerRef bucket, ObjectKey key, VersionId version, History.Recheck recheck)
+                throws ObjectStoreException;
     }
 
     public RollbackJobs(History history, Candidates candidates, LocalChunks chunks, Copier copier, CopyJobs copies,
@@ -182,15 +184,21 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         }
         if (!keys.isEmpty()) {
             for (Step step : history.rollBack(bucket, selection.moment(), run.job().position(), keys)) {
-                if (step.action() == Action.COPY) {
-                    copier.copyOnTop(bucket, step.key(), step.version().orElseThrow().version());
-                }
-                steps.add(step);
+                steps.add(step.action() == Action.COPY ? copy(run.job(), step) : step);
             }
         }
         Optional<ObjectKey> next = page.next().filter(_ -> !selection.exact());
         run.report(job -> job.past(next, steps));
         return next.isPresent();
+    }
+
+    private Step copy(Rollback job, Step step) throws ObjectStoreException {
+        ContainerRef bucket = job.selection().container();
+        return copier.copyOnTop(bucket, step.key(), step.version().orElseThrow().version(),
+                () -> history.rollBack(bucket, job.selection().moment(), job.position(), List.of(step.key()))
+                        .contains(step))
+                                ? step
+                                : new Step(step.key(), Action.SKIPPED, step.version());
     }
 
     @Override

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 class ProtectionTest extends ProtectedScenario {
     private static final String OLD = "{ name: old, when: 'object.age > days(30)', then: { tier: %s } }";
@@ -101,6 +102,8 @@ class ProtectionTest extends ProtectedScenario {
         node.delete("k");
         round();
         var _ = burnAndRestore(BOTH);
+        assertThat(history().totals(bucket)).extracting(History.Totals::kept, History.Totals::local)
+                .containsExactly(new History.Amount(1, SMALL), new History.Amount(0, 0));
         node.engine().start();
         CopyJobs jobs = node.engine().protector().copies();
         jobs.look();
@@ -109,6 +112,19 @@ class ProtectionTest extends ProtectedScenario {
         rollBack(good);
         JobContract.await(() -> jobs.list().getFirst().state().isOver());
         assertThat(node.cluster().localChunks().holds(bucket, node.candidate("k").generation())).isTrue();
+    }
+
+    @Test
+    void muchDataIsUploadedBeforeItsRound() throws Exception {
+        protect(BOTH);
+        node.put("first", bytes(1, SMALL));
+        node.engine().protector().look();
+        JobContract.await(() -> assertDoesNotThrow(this::recoveryPoint).equals(Optional.of(Instant.MAX)));
+
+        node.put("large", new byte[64 << 20]);
+        node.engine().protector().look();
+        JobContract.await(() -> assertDoesNotThrow(() -> node.candidate("large")).hasCopy());
+        assertThat(recoveryPoint().orElseThrow()).as("no backup knows it yet").isBefore(now());
     }
 
     @Test

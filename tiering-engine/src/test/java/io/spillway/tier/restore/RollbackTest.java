@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 class RollbackTest extends ProtectedScenario {
     private void tag(String key, String value) throws Exception {
@@ -248,6 +249,46 @@ class RollbackTest extends ProtectedScenario {
         assertThat(node.read(locked.getFirst().ref())).isEqualTo(bytes(2, 10));
         assertThat(node.read(locked.getLast().ref())).isEqualTo(bytes(3, 10));
         assertThat(rollBack(good).planned().changes()).as("repeated").isZero();
+    }
+
+    @Test
+    void aWriteDuringACopyStaysCurrent() throws Exception {
+        store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+        store().setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
+        List<String> keys = List.of("being-copied", "waiting");
+        for (String key : keys) {
+            node.put(key, bytes(1, LARGE));
+        }
+        PolicyVersion policy = protect(HISTORY, "{ name: all, when: 'object.size > 0', then: { tier: cold } }");
+        var _ = node.engine().run(new RunRequest(policy, monthAhead(), RunRequest.Reach.EVERYTHING));
+        assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
+        Instant good = moment();
+        for (String key : keys) {
+            store().lock(node.context(), node.put(key, bytes(2, 10)).ref(),
+                    new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON), Bypass.NONE);
+        }
+        faults.onOpen((target, object, range) -> {
+            faults.none();
+            keys.forEach(key -> assertDoesNotThrow(() -> node.put(key, bytes(3, 10))));
+            return target.open(object, range);
+        });
+
+        assertThat(rollBack(good).done().count(Action.SKIPPED)).isEqualTo(2);
+        for (String key : keys) {
+            assertThat(node.read(key)).isEqualTo(bytes(3, 10));
+        }
+    }
+
+    @Test
+    void aPastListingMarksTheFoldersThatWereWrittenSince() throws Exception {
+        protect(HISTORY);
+        for (String key : List.of("a/1", "a/deep/2", "b/1")) {
+            node.put(key, bytes(1, 10));
+        }
+        Instant good = moment();
+        node.delete("a/deep/2");
+        assertThat(history().list(bucket, good, "", "").entries()).extracting(History.Entry::changed)
+                .containsExactly(true, false);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Set;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -89,12 +90,19 @@ public final class VersionRewrites {
     }
 
     /** Writes a version's stored bytes again as the current version of its key, with the bucket's default retention. */
-    public void copyOnTop(ContainerRef bucket, ObjectKey key, VersionId source) throws ObjectStoreException {
+    public boolean copyOnTop(ContainerRef bucket, ObjectKey key, VersionId source, History.Recheck recheck)
+            throws ObjectStoreException {
         RequestContext context = new RequestContext(new RequestContext.Principal.SystemPrincipal("rollback"),
                 "rollback",
                 node.clock().instant().plus(Duration.ofDays(1)));
         ContainerEntry container = node.directory().findContainer(bucket).orElseThrow(VersionRewrites::changed);
         ObjectVersion old = node.directory().exact(bucket, key, source).orElseThrow(VersionRewrites::changed);
+        WriteCondition unchanged = node.directory().current(bucket, key)
+                .<WriteCondition>map(current -> new WriteCondition.IfVersion(current.version()))
+                .orElse(WriteCondition.IF_ABSENT);
+        if (!recheck.stillNeedsCopy()) {
+            return false;
+        }
         ObjectHead was = old.head();
         var head = new ObjectHead(key, was.size(), was.etag(), was.attributes(), was.tags(), was.checksums(),
                 was.storagePolicy(), was.partSizes(), ObjectLock.NONE);
@@ -105,9 +113,12 @@ public final class VersionRewrites {
             BodyWriter.Body _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.size()),
                     order(container.name(), head, version, Optional.empty()), write);
             Outcome.Applied _ = write.commit(Origin.Way.COPY,
-                    new ObjectCommand.ImportObject(commit(write, version, head, WriteCondition.ALWAYS),
+                    new ObjectCommand.ImportObject(commit(write, version, head, unchanged),
                             node.clock().instant()),
-                    Subject.of(container.name(), key, WriteCondition.ALWAYS));
+                    Subject.of(container.name(), key, unchanged));
+            return true;
+        } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey _) {
+            return false;
         }
     }
 

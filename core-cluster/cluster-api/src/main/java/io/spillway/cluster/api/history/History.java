@@ -101,7 +101,12 @@ public interface History {
     List<Step> rollBack(ContainerRef bucket, Instant moment, long position, List<ObjectKey> keys)
             throws ObjectStoreException;
 
-    /** An object as it was, or a folder if it has no version. */
+    /** Asked once a {@link Action#COPY} has noted the version that it will cover: has no client written the key since the plan? */
+    interface Recheck {
+        boolean stillNeedsCopy() throws ObjectStoreException;
+    }
+
+    /** An object as it was, or a folder if it has no version. A folder has changed if the history has logged any change in it. */
     record Entry(String key, Optional<Generation> version, Optional<Instant> modified, boolean changed) {}
 
     record Listing(List<Entry> entries, Optional<String> next) {}

@@ -47,6 +47,7 @@ final class Fallback {
         for (ObjectKey key : HistoryLog.keysSince(tx.file(), first)) {
             keys += fallback.fallBack(key, first, protection.since()) ? 1 : 0;
         }
+        HistoryBatches.noteLeftBehind(tx, volumes);
         return Optional.of(new Rebuilt.Protected(
                 Optional.of(Instant.ofEpochMilli(point)).filter(_ -> point > 0 && protection.seed() == null), keys));
     }

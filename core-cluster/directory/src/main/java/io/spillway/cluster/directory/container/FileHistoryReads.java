@@ -100,7 +100,8 @@ abstract class FileHistoryReads implements HistoryReads {
                 int slash = key.indexOf('/', folder.length());
                 if (state.object().isPresent() && slash >= 0) {
                     last = key.substring(0, slash + 1);
-                    entries.add(new History.Entry(last, Optional.empty(), Optional.empty(), false));
+                    entries.add(new History.Entry(last, Optional.empty(), Optional.empty(),
+                            logged && HistoryLog.anyUnder(file, Ids.utf8(last), moment.toEpochMilli())));
                     break;
                 }
                 // A folder's marker object that did not exist must not hide the folder from the next look.

@@ -36,24 +36,35 @@ final class HistoryBatches {
 
     private HistoryBatches() {}
 
-    private record Batch(long id, long opened, long last, long until, long versions, long bytes, boolean released) {
+    /** Where a batch's bytes are; stored by position in the column {@code released}. */
+    private enum Place {
+        LOCAL, RELEASED,
+        /** Their volumes did not come with a restore. Their rows have yet to be released. */
+        LEFT_BEHIND
+    }
+
+    private record Batch(long id, long opened, long last, long until, long versions, long bytes, Place place) {
         static Batch read(Row row) throws SQLException {
             row.begin();
             var batch = new Batch(row.number(1), row.number(2), row.number(3), row.number(4), row.number(5),
                     row.number(6),
-                    row.number(7) == 1);
+                    Place.values()[row.integer(7)]);
             row.require("history_batch", 8);
             return batch;
         }
 
         Batch plus(long time, int rows, long size) {
-            return new Batch(id, opened, Math.max(last, time), until, versions + rows, bytes + rows * size, released);
+            return new Batch(id, opened, Math.max(last, time), until, versions + rows, bytes + rows * size, place);
+        }
+
+        Batch at(Place other) {
+            return new Batch(id, opened, last, until, versions, bytes, other);
         }
 
         void store(Transaction tx) {
             tx.file().updateChecked("REPLACE INTO history_batch VALUES (?,?,?,?,?,?,?,?)", id, opened, last, until,
                     versions,
-                    bytes, released ? 1 : 0);
+                    bytes, place.ordinal());
         }
     }
 
@@ -83,11 +94,10 @@ final class HistoryBatches {
         long now = tx.date().toEpochMilli();
         long until = tx.now() + Math.max(atLeast, ProtectionRow.of(tx).keepAt(tx.passed()));
         Batch batch = tx.file().one("SELECT * FROM history_batch ORDER BY id DESC LIMIT 1", Batch::read)
-                .filter(open -> open.versions < MAX_VERSIONS && !open.released && open.until >= until
+                .filter(open -> open.versions < MAX_VERSIONS && open.place == Place.LOCAL && open.until >= until
                         && open.until <= until + OPEN_FOR && Math.abs(now - open.opened) <= OPEN_FOR)
                 .orElseGet(() -> new Batch(GarbageTable.noteExpired(tx, until + OPEN_FOR), now, now, until + OPEN_FOR,
-                        0, 0,
-                        false));
+                        0, 0, Place.LOCAL));
         batch.plus(now, 1, version.size()).store(tx);
         version.delete(tx);
         version.on(new Shelf.Expired(batch.id, Shelf.Kind.VERSION)).insert(tx);
@@ -134,7 +144,8 @@ final class HistoryBatches {
                         SELECT e.time, e.until, count(v.size), coalesce(sum(v.size),0) FROM expiry e
                         LEFT JOIN expired v ON v.batch=e.id AND v.marked<>1 WHERE e.id=? AND e.time>? AND NOT (e.%s) GROUP BY e.id"""
                         .formatted(ExpiryBrake.IS_LEFT),
-                row -> new Batch(id, row.number(1), row.number(1), row.number(2), row.number(3), row.number(4), false),
+                row -> new Batch(id, row.number(1), row.number(1), row.number(2), row.number(3), row.number(4),
+                        Place.LOCAL),
                 id, since);
         adopted.ifPresent(_ -> ExpiryBrake.forget(tx, id));
         return adopted;
@@ -169,7 +180,7 @@ final class HistoryBatches {
 
     static Optional<ProtectionQueue.Batch> unreleased(Database file, Instant before) {
         return file.one("""
-                SELECT id FROM history_batch b WHERE released=0 AND last<? AND NOT EXISTS (SELECT 1 FROM expired v
+                SELECT id FROM history_batch b WHERE released<>1 AND last<? AND NOT EXISTS (SELECT 1 FROM expired v
                 JOIN unprotected u ON u.version=v.version WHERE v.batch=b.id AND u.standing=0) ORDER BY id LIMIT 1""",
                 row -> row.number(1), before.toEpochMilli())
                 .map(id -> new ProtectionQueue.Batch(id, ExpiredTable.ofBatch(file, id).stream()
@@ -180,9 +191,21 @@ final class HistoryBatches {
 
     static Outcome released(Transaction tx, long id) {
         find(tx, id).ifPresent(
-                batch -> new Batch(id, batch.opened, batch.last, batch.until, batch.versions, batch.bytes, true)
-                        .store(tx));
+                batch -> batch.at(Place.RELEASED).store(tx));
         return new Outcome.Done();
+    }
+
+    /** After a restore. This only serves the totals, so a batch's largest version stands for all of it. */
+    static void noteLeftBehind(Transaction tx, VolumesAtHand volumes) {
+        for (Batch batch : tx.file().all("SELECT * FROM history_batch WHERE released=0", Batch::read)) {
+            if (tx.file()
+                    .one("SELECT version FROM expired WHERE batch=? ORDER BY size DESC LIMIT 1", row -> row.bytes(1),
+                            batch.id)
+                    .stream().flatMap(version -> MetachunkTable.of(tx.file(), version).stream())
+                    .anyMatch(metachunk -> volumes.isLostHere(metachunk.location()))) {
+                batch.at(Place.LEFT_BEHIND).store(tx);
+            }
+        }
     }
 
     static History.Amount total(Database file, String condition) {

@@ -186,6 +186,11 @@ final class HistoryLog {
                 : file.all("SELECT * FROM history WHERE key=? AND time>? ORDER BY seq", Event::read, key, time);
     }
 
+    static boolean anyUnder(Database file, byte[] prefix, long after) {
+        return file.one("SELECT 1 FROM history WHERE key>=? AND key<? AND time>? LIMIT 1", _ -> true, prefix,
+                Ids.behind(prefix).orElse(KeyRange.BEHIND_ALL), after).isPresent();
+    }
+
     /** The keys that have changed at a time or later. */
     static List<ObjectKey> keysSince(Database file, long time) {
         return file.all("""
