@@ -28,8 +28,8 @@
 <details class="reference"><summary>Syntax</summary>
 <dl class="facts">
 <div><dt>Targets</dt><dd>${targets.isEmpty() ? "none" : Words.list(targets)}</dd></div>
-<div><dt>When</dt><dd><code>object.age &gt; days(30)</code>, <code>object.idle</code>, <code>object.size &gt; 64*MiB</code>, <code>object.key.startsWith("raw/")</code>, <code>object.extension == "mov"</code>, <code>tag("project") == "apollo"</code>, <code>"keep" in object.tags</code></dd></div>
-<div><dt>Then</dt><dd><code>{ tier: NAME }</code>, <code>{ tier: NAME, keep: { local: 7d } }</code>, <code>{ tier: [NEAR, FAR] }</code>, <code>{ store: STORAGE-POLICY }</code>, <code>{ expire: {} }</code>, <code>{ hold: {} }</code>, <code>{ recall: {} }</code></dd></div>
+<div><dt>When</dt><dd><code>object.age &gt; days(30)</code>, <code>object.idle</code>, <code>object.size &gt; 64*MiB</code>, <code>object.key.startsWith("raw/")</code>, <code>object.extension == "mov"</code>, <code>tag("project") == "apollo"</code>, <code>"keep" in object.tags</code>, <code>folder(1).idle &gt; days(90)</code>, <code>object.reads(days(7)) &gt;= 3</code>, <code>now &gt;= endOfYear(object.created) + years(10)</code></dd></div>
+<div><dt>Then</dt><dd><code>{ tier: NAME }</code>, <code>{ tier: NAME, keep: { local: 7d } }</code>, <code>{ tier: [NEAR, FAR] }</code>, <code>{ store: STORAGE-POLICY }</code>, <code>{ expire: {} }</code>, <code>{ hold: {} }</code>, <code>{ recall: {} }</code>, <code>{ retain: { mode: governance, until: object.created + years(7) } }</code></dd></div>
 <div><dt>Runs</dt><dd><code>run: { at: "02:00", days: mon-fri }</code>, <code>run: { every: 6h }</code></dd></div>
 </dl>
 </details>

@@ -25,7 +25,7 @@
 <li>Rule "${rule.rule()}" holds ${Words.count(rule.holds().objects(), "object")}, ${Words.size(rule.holds().bytes())}</li>
 @endif
 @if(rule.now().objects() + rule.soon().objects() > 0)
-<li>Rule "${rule.rule()}" @if(BillAnswer.deletes(rule.action()))<strong class="alarm">deletes</strong>@else<strong>moves</strong>@endif @if(rule.now().objects() > 0)${Words.count(rule.now().objects(), "object")} (${Words.size(rule.now().bytes())}) at the next run${rule.soon().objects() > 0 ? ", and another " : ""}@endif@if(rule.soon().objects() > 0)${Words.count(rule.soon().objects(), "object")} (${Words.size(rule.soon().bytes())}) within 30 days@endif@if(rule.time() != null). Moving what is due takes ${rule.time().toString()}@endif</li>
+<li>Rule "${rule.rule()}" @if(BillAnswer.deletes(rule.action()))<strong class="alarm">deletes</strong>@elseif(rule.locks())<strong class="alarm">locks</strong>@else<strong>moves</strong>@endif @if(rule.now().objects() > 0)${Words.count(rule.now().objects(), "object")} (${Words.size(rule.now().bytes())}) at the next run${rule.soon().objects() > 0 ? ", and another " : ""}@endif@if(rule.soon().objects() > 0)${Words.count(rule.soon().objects(), "object")} (${Words.size(rule.soon().bytes())}) within 30 days@endif@if(rule.time() != null). Moving what is due takes ${rule.time().toString()}@endif</li>
 @endif
 @endfor
 @if(!plan.gained().isEmpty())
@@ -57,7 +57,7 @@
 </ul>
 </details>
 @endif
-<p><button type="button" class="${EditorPage.deletes(plan) || plan.next() == null ? "main danger" : "main"}" hx-confirm="${EditorPage.deletes(plan) ? "This policy deletes objects. Apply it?" : null}" hx-post="/editor/plans/${plan.plan()}/apply" hx-target="next .answer" hx-disabled-elt="this">${EditorPage.applyLabel(plan, price)}</button></p>
+<p><button type="button" class="${EditorPage.question(plan) != null || plan.next() == null ? "main danger" : "main"}" hx-confirm="${EditorPage.question(plan)}" hx-post="/editor/plans/${plan.plan()}/apply${plan.irreversible().isPresent() ? "?confirmRetention=true" : ""}" hx-target="next .answer" hx-disabled-elt="this">${EditorPage.applyLabel(plan, price)}</button></p>
 <div class="answer"></div>
 @endif
 </div>

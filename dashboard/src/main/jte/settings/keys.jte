@@ -12,11 +12,12 @@
 <thead><tr><th scope="col">Key</th><th scope="col" class="wide">Account</th><th scope="col">Permissions</th><th scope="col" class="wide">Expires</th><th scope="col">State</th><th scope="col"><span class="unseen">Actions</span></th></tr></thead>
 <tbody>
 @for(var key : keys.keys())
-<tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.rights()}</td><td class="wide">${key.ends() == null ? "never" : key.ends()}</td><td><span class="badge ${key.works() ? "good" : "warn"}">${key.works() ? "Active" : "Inactive"}</span></td><td>
+<tr><td><code>${key.accessKeyId()}</code></td><td class="wide">${key.account()}</td><td>${key.rights()}${key.scanner() ? "; scanner" : ""}</td><td class="wide">${key.ends() == null ? "never" : key.ends()}</td><td><span class="badge ${key.works() ? "good" : "warn"}">${key.works() ? "Active" : "Inactive"}</span></td><td>
 @if(visit.may("operator"))
 <details class="more"><summary>Change<span class="unseen"> ${key.accessKeyId()}</span></summary>
 <div class="deeds">
 <button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/rotate" hx-confirm="Rotate this key? The old one stops working in 7 days." hx-target="#answer">Replace; the old one works 7 more days</button>
+<button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/${key.scanner() ? "unmark" : "mark"}" hx-target="#answer">${key.scanner() ? "Count its reads again" : "Mark as a scanner"}</button>
 @if(key.works())
 <button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/disable" hx-confirm="Disable this key? Clients that use it lose access until you enable it." hx-target="#answer">Disable</button>
 @else
@@ -37,6 +38,7 @@
 <label>Only this prefix <input name="prefix" autocomplete="off" placeholder="any"></label>
 <label>Works for <input name="expires" autocomplete="off" placeholder="ever, or 90d"></label>
 <label class="check"><input type="checkbox" name="readOnly" value="yes"> Read-only</label>
+<label class="check"><input type="checkbox" name="scanner" value="yes"> Scanner: policies ignore its reads</label>
 <label class="check"><input type="checkbox" name="bypassGovernance" value="yes"> May bypass governance retention and remove legal holds</label>
 <div>@template.part.deed(visit = visit, needs = "operator", label = "Create key", look = "main")</div>
 </form>

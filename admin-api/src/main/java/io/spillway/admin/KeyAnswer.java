@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
  * An access key, without its secret.
  *
  * @param ends when it stops or has stopped working; null for never
+ * @param scanner whether policies ignore its reads
  */
 @Serdeable
 public record KeyAnswer(String account, String accessKeyId, String rights, String created, @Nullable String ends,
-        boolean works) {
+        boolean works, boolean scanner) {
     /** An access key that was just made; its secret is shown this once. */
     @Serdeable
     public record NewKeyAnswer(String account, String accessKeyId, String secretAccessKey, @Nullable String rights) {

@@ -1,6 +1,7 @@
 package io.spillway.admin;
 
 import java.util.List;
+import java.util.Optional;
 
 import io.micronaut.serde.annotation.Serdeable;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,19 @@ public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nu
         @Nullable String runs, String state, @Nullable String problem, long looked, List<String> gained,
         List<String> lost, List<String> kept, List<RulePlan> rules, Volume holdsEnding, Volume movesEnding,
         List<ObjectEffect> examples, List<String> problems, List<String> warnings) {
+    /** What a person has to confirm about the policy's locks; empty if it sets none. */
+    public Optional<String> irreversible() {
+        List<RulePlan> locking = rules.stream().filter(RulePlan::locks).toList();
+        long due = locking.stream().mapToLong(rule -> rule.now().objects()).sum();
+        return Optional
+                .of("This policy locks %,d object version%s at its next run, and more as they match. %s".formatted(due,
+                        due == 1 ? "" : "s",
+                        locking.stream().anyMatch(rule -> rule.action().startsWith("retain in compliance"))
+                                ? "Nobody can undo a compliance lock."
+                                : "Removing the policy does not unlock them."))
+                .filter(_ -> !locking.isEmpty());
+    }
+
     /** Objects and their bytes. */
     @Serdeable
     public record Volume(long objects, long bytes) {}
@@ -21,7 +35,11 @@ public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nu
     /** What a rule holds, what it moves now, and what more within 30 days. {@code time} is for what goes to a target now. */
     @Serdeable
     public record RulePlan(String rule, String action, Volume holds, Volume now, Volume soon,
-            LineAnswer.@Nullable TimeEstimate time) {}
+            LineAnswer.@Nullable TimeEstimate time) {
+        public boolean locks() {
+            return action.startsWith("retain ");
+        }
+    }
 
     /** What would become of one object. */
     @Serdeable

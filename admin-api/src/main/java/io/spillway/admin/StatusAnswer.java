@@ -79,12 +79,13 @@ public record StatusAnswer(String version, String cluster, String node, String s
      * What a target holds; {@code bytesOnlyThere} are not here any more. {@code waiting} objects are to be moved there; {@code releasing} ones are there, and their
      * local bytes will be deleted when their time has come. All metadata was and will be backed up there at these times; until
      * the first time, {@code lastBackup} is that of the objects that moved there. {@code shredded} objects can be read by
-     * nobody, because the key of their account was destroyed. {@code deadBytes} were deleted, moved away or packed anew, and are still there. No move begins before {@code restsUntil}, when the target's
+     * nobody, because the key of their account was destroyed. {@code deadBytes} were deleted, moved away or packed anew, and are still there. The next closed window of a policy that moves there opens at
+     * {@code windowOpens}. No move begins before {@code restsUntil}, when the target's
      * budget begins anew. At {@code lastRestoreCheck} it last held all that a restore with the current recovery key needs.
      */
     @Serdeable
     public record Target(String target, long objects, long bytes, long bytesOnlyThere, long movedToday, long bytesToday,
             long givenUpToday, long waiting, long releasing, String state, String owner, @Nullable Instant lastBackup,
             Instant nextBackup, long shredded, long deadBytes, @Nullable Instant restsUntil,
-            @Nullable Instant lastRestoreCheck) {}
+            @Nullable Instant lastRestoreCheck, @Nullable Instant windowOpens) {}
 }

@@ -58,6 +58,9 @@ public class SettingsPages {
         Map<String, Object> key = new HashMap<>(Visit.given(form, "account", "bucket", "prefix", "expires"));
         key.put("readOnly", form.containsKey("readOnly"));
         key.put("bypassGovernance", form.containsKey("bypassGovernance"));
+        if (form.containsKey("scanner")) {
+            key.put("scanner", true);
+        }
         return show(PageAccess.visit(request).call(AccessCalls.createKey(key)));
     }
 
@@ -72,6 +75,20 @@ public class SettingsPages {
     HttpResponse<String> disableKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccessCalls.disableKey(id));
+        return Visit.again();
+    }
+
+    @Post("/keys/{id}/mark")
+    HttpResponse<String> markScanner(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(AccessCalls.markScanner(id));
+        return Visit.again();
+    }
+
+    @Post("/keys/{id}/unmark")
+    HttpResponse<String> unmarkScanner(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(AccessCalls.unmarkScanner(id));
         return Visit.again();
     }
 

@@ -8,7 +8,7 @@ const number = () => {
 };
 
 // What stands before the cursor and could be the beginning of a word.
-const begun = text => /[A-Za-z][\w.-]*$/.exec(text.value.slice(0, text.selectionStart))?.[0] ?? '';
+const begun = text => /(?:folder\(\d+\)|[A-Za-z])[\w.-]*$/.exec(text.value.slice(0, text.selectionStart))?.[0] ?? '';
 
 const complete = word => {
   const text = editor();
@@ -20,7 +20,7 @@ const complete = word => {
 const suggest = () => {
   const list = document.querySelector('.words');
   const start = begun(editor()).toLowerCase();
-  const found = start.length < 2 ? [] : list.dataset.words.split(' ')
+  const found = start.length < 2 ? [] : list.dataset.words.replaceAll('folder(1)', /^folder\(\d+\)/.exec(start)?.[0] ?? 'folder(1)').split(' ')
     .filter(word => word.toLowerCase().includes(start) && word.toLowerCase() !== start)
     .sort((one, other) => other.toLowerCase().startsWith(start) - one.toLowerCase().startsWith(start)).slice(0, 6);
   list.replaceChildren(...found.map(word => {

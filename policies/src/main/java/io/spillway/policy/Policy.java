@@ -1,6 +1,7 @@
 package io.spillway.policy;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.spillway.policy.Rule.Action;
+import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.FlagFact;
 import io.spillway.policy.fact.Truth;
@@ -114,10 +116,52 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return rules.stream().flatMap(rule -> rule.when().leaves()).anyMatch(Predicate.IsLocked.class::isInstance);
     }
 
-    /** Whether any rule reads user metadata. */
+    private Stream<Predicate> conditions() {
+        return rules.stream().map(rule -> rule.pressure() == null ? rule.when() : rule.pressure().objects());
+    }
+
+    /** Whether any rule asks for {@linkplain Predicate#asksForDerivedFacts derived facts}. */
+    public boolean asksForDerivedFacts() {
+        return conditions().anyMatch(Predicate::asksForDerivedFacts);
+    }
+
+    /** Whether objects can become due at times that no index of a bucket shows, such as the end of a lock. */
+    public boolean needsFullScans() {
+        return asksForLocks() || asksForDerivedFacts()
+                || retains() && rules.stream().anyMatch(rule -> rule.then() instanceof Action.Expire);
+    }
+
+    /** The depths of the folders that rules ask for. */
+    public List<Integer> folderDepths() {
+        return conditions().flatMap(Predicate::folderDepths).distinct().toList();
+    }
+
+    public boolean retains() {
+        return rules.stream().anyMatch(Rule::retains);
+    }
+
+    /** The lock that a rule wants for one version. */
+    public record Retained(String rule, Action.Retain then, Instant until) {}
+
+    /** Of the rules that retain a version now, the one with the latest date; of several such, the first. */
+    public Optional<Retained> retention(Facts facts, Instant now) {
+        Retained longest = null;
+        for (Rule rule : rules) {
+            if (rule.then() instanceof Action.Retain retain) {
+                Optional<Instant> until = rule.retainsUntil(new MemoryEvaluation(facts, now));
+                if (until.isPresent() && (longest == null || until.get().isAfter(longest.until()))) {
+                    longest = new Retained(rule.name(), retain, until.get());
+                }
+            }
+        }
+        return Optional.ofNullable(longest);
+    }
+
+    /** Whether any rule reads user metadata or read counts. */
     public boolean asksForMetadata() {
-        return rules.stream().anyMatch(rule -> rule.when().asksForMetadata()
-                || rule.pressure() != null && rule.pressure().objects().asksForMetadata());
+        return conditions().anyMatch(Predicate::asksForMetadata) || rules.stream().anyMatch(
+                rule -> rule.then() instanceof Action.Retain retain
+                        && retain.date().origin().fact() == ElapsedFact.FILE_AGE);
     }
 
     /** What a query over one container selects so that no current version is missed that the policy does not leave alone. */
@@ -132,9 +176,10 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
      * @param markers whether to think of delete markers that stand alone, which every rule about current versions may expire
      */
     public boolean judgesOld(boolean markers) {
-        return rules.stream().filter(rule -> !rule.isHold()).anyMatch(rule -> rule.when().asksForPlace()
-                || rule.then() instanceof Action.Expire && (markers || rule.when().leaves().anyMatch(
-                        leaf -> leaf.equals(new Predicate.IsSet(FlagFact.DELETE_MARKER)))));
+        return rules.stream().filter(rule -> !rule.isHold())
+                .anyMatch(rule -> rule.when().asksForPlace() || rule.retains()
+                        || rule.then() instanceof Action.Expire && (markers || rule.when().leaves().anyMatch(
+                                leaf -> leaf.equals(new Predicate.IsSet(FlagFact.DELETE_MARKER)))));
     }
 
     /** A policy as it was registered: intents name it by policy and number, and numbers grow. */

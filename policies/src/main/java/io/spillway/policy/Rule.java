@@ -1,11 +1,15 @@
 package io.spillway.policy;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.fact.ObjectDate;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
@@ -33,33 +37,48 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
         return then instanceof Action.Hold;
     }
 
+    /** A rule that retains never decides over an object: it acts beside the rule that does, and no rule expires what it retains. */
+    public boolean retains() {
+        return then instanceof Action.Retain;
+    }
+
+    /** Until when this rule retains an object; empty if it does not match, or that date has passed. */
+    public Optional<Instant> retainsUntil(MemoryEvaluation object) {
+        return then instanceof Action.Retain retain && matches(object) == Truth.TRUE
+                ? retain.until(object.facts()).filter(object.now()::isBefore)
+                : Optional.empty();
+    }
+
     /**
      * The kinds of rules in the order in which they are asked: the first kind with a rule that matches decides, and in it the
      * first rule of the file.
      */
     public enum Precedence {
-        HOLD, EXPIRE, PLACEMENT
+        /** Decides nothing; see {@link Rule#retains}. */
+        RETAIN, HOLD, EXPIRE, PLACEMENT
     }
 
     public Precedence precedence() {
         return switch (then) {
+            case Action.Retain _ -> Precedence.RETAIN;
             case Action.Hold _ -> Precedence.HOLD;
             case Action.Expire _ -> Precedence.EXPIRE;
             case Action.Tier _,Action.Store _,Action.Recall _,Action.Leave _ -> Precedence.PLACEMENT;
         };
     }
 
-    /** Holds are about all versions; every other rule is about current ones, unless it asks for the place. */
+    /** Holds and retention are about all versions; every other rule is about current ones, unless it asks for the place. */
     public boolean judges(Facts.Place place) {
-        return place.isCurrent() || isHold() || when.asksForPlace();
+        return place.isCurrent() || isHold() || retains() || when.asksForPlace();
     }
 
     /** Whether it matches an object. One that waits for a version to be replaced is false for a current one, not unknown. */
     public Truth matches(MemoryEvaluation object) {
         Facts.Place place = object.facts().place();
         Truth truth = judges(place) ? when.accept(object) : Truth.FALSE;
-        return truth == Truth.UNKNOWN && place.isCurrent() && when.timed().anyMatch(
-                time -> time.fact() == ElapsedFact.NONCURRENT_AGE) ? Truth.FALSE : truth;
+        return truth == Truth.UNKNOWN && place.isCurrent() && when.asksFor(ElapsedFact.NONCURRENT_AGE)
+                ? Truth.FALSE
+                : truth;
     }
 
     /** The rule while it makes room. */
@@ -150,6 +169,30 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
             @Override
             public String toString() {
                 return "leave";
+            }
+        }
+
+        /** Sets S3's object lock on a version, until a date that is counted from its upload or from its file's time. */
+        record Retain(Mode mode, ObjectDate date) implements Action {
+            public enum Mode {
+                GOVERNANCE, COMPLIANCE;
+
+                @Override
+                public String toString() {
+                    return name().toLowerCase(Locale.ROOT);
+                }
+            }
+
+            /** Clients choose a file's time, so one that lies after the upload counts as the upload. A delete marker has no lock. */
+            public Optional<Instant> until(Facts facts) {
+                return date.start(facts).filter(_ -> !facts.place().marker())
+                        .map(start -> date.from(facts.createdKnown().filter(start::isAfter).orElse(start))
+                                .truncatedTo(ChronoUnit.MILLIS));
+            }
+
+            @Override
+            public String toString() {
+                return "retain in " + mode + " mode until " + date.written(DurationText::written);
             }
         }
 

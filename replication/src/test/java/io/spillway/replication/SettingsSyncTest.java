@@ -159,10 +159,13 @@ class SettingsSyncTest extends TwoSites {
     void anObjectInUseIsNotIdleAtThePromotedSite() throws Exception {
         pair();
         read(a);
+        var _ = a.node().directory().propose(new TieringCommand.CountReads(bucket(a),
+                List.of(new TieringCommand.ReadCount(KEY, object(a).generation().version(), LATER, 2)))).applied();
 
         b.pair().promote(false);
 
         assertThat(object(b).lastRead()).contains(LATER);
+        assertThat(object(b).readTimes()).containsExactly(LATER, LATER);
     }
 
     @Test

@@ -55,6 +55,14 @@ public final class AccessCalls {
         return Call.post(NewKeyAnswer.class, "/v1/keys/%s/rotate", id).with(Map.of("overlap", overlap));
     }
 
+    public static Call<KeyAnswer> markScanner(String id) {
+        return Call.post(KeyAnswer.class, "/v1/keys/%s/scanner", id);
+    }
+
+    public static Call<KeyAnswer> unmarkScanner(String id) {
+        return Call.delete(KeyAnswer.class, "/v1/keys/%s/scanner", id);
+    }
+
     public static Call<KeyAnswer> disableKey(String id) {
         return Call.post(KeyAnswer.class, "/v1/keys/%s/disable", id);
     }

@@ -143,6 +143,13 @@ public final class PolicyCalls {
         return Call.post(PlanAnswer.class, "/v1/policy-plans/%s/apply", id);
     }
 
+    /** Applies a plan after a person has agreed to what is {@linkplain PlanAnswer#irreversible irreversible} in it. */
+    public static Call<PlanAnswer> applyConfirmed(PlanAnswer plan) {
+        return plan.irreversible().isPresent()
+                ? applyPlan(plan.plan(), Map.of("confirmRetention", true))
+                : applyPlan(plan.plan());
+    }
+
     public static Call<PlanAnswer> applyPlan(String id, Map<String, ?> fields) {
         return Call.post(PlanAnswer.class, "/v1/policy-plans/%s/apply", id).with(fields);
     }

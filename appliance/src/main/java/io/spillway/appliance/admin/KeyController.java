@@ -26,6 +26,8 @@ import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.store.ScannerKeys;
 import io.spillway.policy.DurationText;
 
 /** Access keys of the namespace's accounts. A change is in force from the next request on, on open connections too. */
@@ -34,9 +36,11 @@ import io.spillway.policy.DurationText;
 public class KeyController {
     private final AccessKeyRegister keys;
     private final AccessKeyGenerator generator;
+    private final ScannerKeys scanners;
     private final Clock clock;
 
-    KeyController(AccessKeyRegister keys, AccessKeyGenerator generator, Clock clock) {
+    KeyController(AccessKeyRegister keys, AccessKeyGenerator generator, ScannerKeys scanners, Clock clock) {
+        this.scanners = scanners;
         this.keys = keys;
         this.generator = generator;
         this.clock = clock;
@@ -53,12 +57,15 @@ public class KeyController {
     /** Makes a key, and its account if that is new. */
     @Post
     @Needs(Role.OPERATOR)
-    NewKeyAnswer create(@Body NewKey request) {
+    NewKeyAnswer create(@Body NewKey request) throws ObjectStoreException {
         KeyRights rights = Parameter.read(bucket -> new KeyRights(request.access(),
                 bucket.isEmpty() ? Optional.empty() : Optional.of(RequestNamespace.bucket(bucket)),
                 request.prefix() == null ? "" : request.prefix()), request.bucket() == null ? "" : request.bucket());
         AccessKey key = generator.next(RequestNamespace.account(request.account())).with(rights);
         Optional<Instant> end = Optional.ofNullable(request.expires()).map(this::in);
+        if (Boolean.TRUE.equals(request.scanner())) {
+            scanners.mark(key.account(), key.id());
+        }
         change(() -> keys.add(key, end));
         return made(key);
     }
@@ -66,10 +73,13 @@ public class KeyController {
     /** Makes a successor with the same rights, which expires when this one would; the key works beside it for a time. */
     @Post("/{id}/rotate")
     @Needs(Role.OPERATOR)
-    NewKeyAnswer rotate(String id, @Body Rotation request) {
+    NewKeyAnswer rotate(String id, @Body Rotation request) throws ObjectStoreException {
         KeyEntry old = find(id);
         AccessKey successor = generator.next(old.account()).with(old.rights());
         change(() -> keys.replace(id, successor, in(request.overlap())));
+        if (scanners.isMarked(old.account(), id)) {
+            scanners.mark(old.account(), successor.id());
+        }
         return made(successor);
     }
 
@@ -87,6 +97,22 @@ public class KeyController {
         return end(id, Optional.empty());
     }
 
+    /** Marks the key as a scanner's: policies ignore its reads from now on. */
+    @Post("/{id}/scanner")
+    @Needs(Role.OPERATOR)
+    KeyAnswer markScanner(String id) throws ObjectStoreException {
+        scanners.mark(find(id).account(), id);
+        return answer(find(id));
+    }
+
+    /** The key's reads count again. */
+    @Delete("/{id}/scanner")
+    @Needs(Role.OPERATOR)
+    KeyAnswer unmarkScanner(String id) throws ObjectStoreException {
+        scanners.unmark(find(id).account(), id);
+        return answer(find(id));
+    }
+
     private KeyAnswer end(String id, Optional<Instant> end) {
         find(id);
         change(() -> keys.endAt(id, end));
@@ -96,9 +122,11 @@ public class KeyController {
     /** Removes the key for good. */
     @Delete("/{id}")
     @Needs(Role.OPERATOR)
-    KeyAnswer delete(String id) {
-        KeyAnswer last = answer(find(id));
+    KeyAnswer delete(String id) throws ObjectStoreException {
+        KeyEntry key = find(id);
+        KeyAnswer last = answer(key);
         change(() -> keys.remove(id));
+        scanners.unmark(key.account(), id);
         return last;
     }
 
@@ -132,7 +160,8 @@ public class KeyController {
     private KeyAnswer answer(KeyEntry entry) {
         return new KeyAnswer(entry.account().toString(), entry.id(), entry.rights().toString(),
                 entry.created().toString(), entry.end().map(Instant::toString).orElse(null),
-                entry.end().filter(end -> !clock.instant().isBefore(end)).isEmpty());
+                entry.end().filter(end -> !clock.instant().isBefore(end)).isEmpty(),
+                scanners.isMarked(entry.account(), entry.id()));
     }
 
     /**
@@ -143,10 +172,11 @@ public class KeyController {
      * @param bucket the only one that the key may touch
      * @param prefix of the only keys that it may touch in the bucket
      * @param expires after how long the key stops working, such as 90d
+     * @param scanner true for a key whose reads policies ignore
      */
     @Serdeable
     record NewKey(@Nullable String account, @Nullable Boolean readOnly, @Nullable Boolean bypassGovernance,
-            @Nullable String bucket, @Nullable String prefix, @Nullable String expires) {
+            @Nullable String bucket, @Nullable String prefix, @Nullable String expires, @Nullable Boolean scanner) {
         private KeyRights.Access access() {
             boolean reads = Boolean.TRUE.equals(readOnly);
             boolean bypasses = Boolean.TRUE.equals(bypassGovernance);

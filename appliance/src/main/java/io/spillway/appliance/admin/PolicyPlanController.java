@@ -128,6 +128,9 @@ public class PolicyPlanController {
             throw new HttpStatusException(HttpStatus.FORBIDDEN, "nothing was changed, because this " + cut.get()
                     + ", which needs the role operator; keep \"protect\" and \"applies\", or ask an operator");
         }
+        if (planned.change().plan().to().filter(next -> next.policy().retains()).isPresent()) {
+            requireConsent(request, seen);
+        }
         Optional<SitePair> site = pairs.flatMap(all -> all.find(RequestNamespace.current()));
         Set<ContainerRef> replicated = site.map(SitePair::chosen).orElse(Set.of());
         plans.apply(planned);
@@ -144,6 +147,18 @@ public class PolicyPlanController {
         return answer(planned);
     }
 
+    private static void requireConsent(HttpRequest<?> request, @Nullable Seen seen) throws TierException {
+        if (!AccessFilter.key(request).role().includes(Role.OPERATOR)) {
+            throw new HttpStatusException(HttpStatus.FORBIDDEN,
+                    "nothing was changed, because this policy locks objects, which needs the role operator; ask an operator");
+        }
+        if (seen == null || !Boolean.TRUE.equals(seen.confirmRetention())) {
+            throw new TierException(
+                    "nothing was changed, because this policy sets locks that outlast it; read the plan's warnings, and apply it with"
+                            + " \"confirmRetention\": true");
+        }
+    }
+
     /** Forgets a plan. One that still reads objects stops, which lets the next one begin. */
     @Delete("/{plan}")
     @Needs(Role.AUTHOR)
@@ -151,9 +166,9 @@ public class PolicyPlanController {
         plans.forget(plan);
     }
 
-    /** The {@code text} that somebody believes to put in force; it may be left out. */
+    /** The {@code text} that somebody believes to put in force; it may be left out. A policy that locks objects needs {@code confirmRetention}. */
     @Serdeable
-    record Seen(@Nullable String text) {}
+    record Seen(@Nullable String text, @Nullable Boolean confirmRetention) {}
 
     public Planned find(String plan) {
         return plans.find(plan)
@@ -183,9 +198,14 @@ public class PolicyPlanController {
                         .orElse(List.of()),
                 answer(found.map(Found::holdsEnding)), answer(found.map(Found::movesEnding)),
                 found.map(Found::examples).orElse(List.of()).stream().map(effect -> answer(planned, effect)).toList(),
-                Stream.concat(found.map(Found::problems).orElse(List.of()).stream(),
+                Stream.concat(found.stream().flatMap(done -> problems(done, next)),
                         next.flatMap(version -> version.policy().budget().note()).stream()).toList(),
                 plans.warnings(planned));
+    }
+
+    private Stream<String> problems(Found found, Optional<PolicyVersion> next) {
+        return Stream.concat(found.problems().stream(),
+                next.map(policies.limits()::unlockable).orElse(List.of()).stream());
     }
 
     private PlanAnswer.RulePlan answer(Rule rule, Map<String, RuleEffect> found) {

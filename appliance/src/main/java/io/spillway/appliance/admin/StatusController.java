@@ -4,6 +4,7 @@ import java.net.URI;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.keys.AccountKeys;
+import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmNotice;
 import io.spillway.tier.engine.TieringEngine;
@@ -152,6 +154,14 @@ public class StatusController {
                 backup.last().filter(at -> !at.isAfter(clock.instant()))
                         .or(() -> there.backup().filter(at -> !at.isAfter(clock.instant()))).orElse(null),
                 backup.next(), there.shredded(), there.deadBytes(),
-                target.rest().map(Targets.Rest::until).orElse(null), backups.lastCheck(name).orElse(null));
+                target.rest().map(Targets.Rest::until).orElse(null), backups.lastCheck(name).orElse(null),
+                there.moving() == 0 ? null : windowOpens(name).orElse(null));
+    }
+
+    private Optional<Instant> windowOpens(String target) {
+        Instant now = clock.instant();
+        return policies.inForce().stream().map(PolicyVersion::policy)
+                .filter(policy -> policy.targets().anyMatch(target::equals))
+                .map(policy -> policy.window().opens(now)).filter(now::isBefore).min(Comparator.naturalOrder());
     }
 }

@@ -2,6 +2,7 @@ package io.spillway.appliance.command;
 
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
@@ -37,6 +39,7 @@ import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.fact.FolderTotals;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.tiering.cost.inventory.Inventory;
@@ -132,7 +135,9 @@ final class BillOptions {
                             : ""));
         };
         Simulation simulation = new Simulation(policy, terms);
-        Inventory.Left left = simulate(list, policy, simulation);
+        FolderTotals folders = folders(list, policy);
+        Inventory.Left left = read(list, policy,
+                facts -> simulation.add(folders.addTo(facts), Optional.empty(), Optional.empty()));
         List<String> warnings = new ArrayList<>();
         if (left.unread() > 0) {
             err.println(Plural.count(left.unread(), "row", "could not be read and is", "could not be read and are")
@@ -158,17 +163,37 @@ final class BillOptions {
                     "an S3 listing has upload times, not the file times that object.fileAge and object.mtime ask for;"
                             + " list with rclone lsjson -R, which reads them from the metadata, or list the original files");
         }
-        if (policy.rules().stream().flatMap(rule -> rule.when().timed())
-                .anyMatch(time -> time.fact() == ElapsedFact.IDLE)) {
+        if (policy.rules().stream().anyMatch(rule -> rule.when().asksFor(ElapsedFact.IDLE))) {
             warnings.add(
-                    "an inventory does not say when objects were read, so object.idle counts as if they never were");
+                    "an inventory does not say when objects were read, so object.idle counts as if they never were"
+                            + (policy.asksForDerivedFacts()
+                                    ? ", and so do object.reads and a folder's idle time"
+                                    : ""));
         }
         return BillAnswers.of(Simulation.bill(List.of(simulation)).with(warnings).lacking(left.reasons()), terms,
                 left.unread());
     }
 
+    /** Rows come in any order, so folders take a pass of their own. */
+    private FolderTotals folders(Path list, Policy policy) throws Exception {
+        var folders = new FolderTotals(policy.folderDepths());
+        if (!policy.folderDepths().isEmpty()) {
+            if (Files.exists(list) && !Files.isRegularFile(list) && !Files.isDirectory(list)) {
+                throw new RefusedException("rules on folders read the inventory twice, and " + list
+                        + " is a pipe; save it to a file first");
+            }
+            Inventory.Left _ = read(list, policy, folders::add);
+        }
+        if (!folders.isComplete()) {
+            throw new RefusedException(
+                    "the inventory has more than %,d folders at the depths that the policy names; simulate it in parts"
+                            .formatted(FolderTotals.MOST));
+        }
+        return folders;
+    }
+
     /** One thread reads the file, this one lets the policy decide. */
-    private Inventory.Left simulate(Path list, Policy policy, Simulation simulation) throws Exception {
+    private Inventory.Left read(Path list, Policy policy, Consumer<Facts> objects) throws Exception {
         BlockingQueue<List<Item>> batches = new ArrayBlockingQueue<>(BATCHES);
         try (ExecutorService reader = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory())) {
             Future<Inventory.Left> reading = reader.submit(() -> {
@@ -185,9 +210,8 @@ final class BillOptions {
             String account = policy.applies().account();
             for (List<Item> batch = batches.take(); !batch.isEmpty(); batch = batches.take()) {
                 for (Item item : batch) {
-                    simulation.add(new Facts(account, item.bucket(), item.key(), item.size(), item.modified(), null,
-                            item.tags()).withMtime(item.mtime()),
-                            Optional.empty(), Optional.empty());
+                    objects.accept(new Facts(account, item.bucket(), item.key(), item.size(), item.modified(), null,
+                            item.tags()).withMtime(item.mtime()));
                 }
             }
             return reading.get();

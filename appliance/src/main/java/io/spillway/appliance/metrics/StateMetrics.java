@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -96,7 +97,8 @@ public final class StateMetrics {
             TransferJobs transfers, Supplier<Map<String, Job.Progress>> jobs,
             Supplier<Map<List<String>, Integer>> jobCounts, Map<String, Path> certificates,
             Path directory,
-            Supplier<Map<String, Long>> droppedLines, Function<NamespaceName, Optional<ReplicationLag>> site,
+            Supplier<Map<String, Long>> droppedLines, LongSupplier uncountedReads,
+            Function<NamespaceName, Optional<ReplicationLag>> site,
             Supplier<List<ProtectionReport.Row>> protection, Namespaces namespaces, FormatLevels levels,
             Clock clock) {}
 
@@ -141,6 +143,9 @@ public final class StateMetrics {
         gauge("policies", "Active policies.", Map.of(Tags.empty(), sources.policies().count()));
         gauge("policies.paused", "Policies that are paused; S3 lifecycles that were paused together count as one.",
                 Map.of(Tags.empty(), sources.policies().paused().size()));
+        count("reads.uncounted",
+                "Reads that object.reads misses, because too many different objects were read within a minute.",
+                Tags.empty(), sources.uncountedReads().getAsLong());
         sources.droppedLines().get().forEach((log, lines) -> count("log.dropped.lines",
                 "Log lines that were dropped because the log could not be written fast enough.", Tags.of("log", log),
                 lines));

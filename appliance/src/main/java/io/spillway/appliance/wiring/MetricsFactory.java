@@ -70,6 +70,7 @@ final class MetricsFactory {
                         cluster.upkeep()::progress,
                         () -> directory.leads() ? jobs.get().count(directory.namespaces()) : Map.of(),
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
+                        cluster.readNotes()::uncounted,
                         namespace -> pairs.find(namespace).flatMap(SitePair::lag),
                         () -> directory.leads()
                                 ? protection.get().latest().map(ProtectionSurvey.Result::rows).orElse(List.of())

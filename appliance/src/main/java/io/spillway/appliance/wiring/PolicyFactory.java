@@ -13,6 +13,7 @@ import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.StoredPolicies;
+import io.spillway.cluster.store.ScannerKeys;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.cost.CostEstimates;
@@ -68,7 +69,7 @@ final class PolicyFactory {
         Function<NamespaceName, Set<String>> storagePolicies = namespace -> configuration.store().storagePolicies()
                 .namesIn(directory.namespaces().find(namespace));
         return new PolicyRegistry(records, targets, prices, configuration.s3().storageClasses(), storagePolicies,
-                directory, directory.candidates(), clock);
+                directory, directory.candidates(), configuration.store().longestRetention(), clock);
     }
 
     @Singleton
@@ -94,6 +95,11 @@ final class PolicyFactory {
             TierStatistics statistics, LocalCapacity capacity) {
         return shutdown.add("cost estimates", new CostEstimates(policies, prices, targets, statistics,
                 directory.candidates(), () -> capacity.usable().free(), clock, scanLock));
+    }
+
+    @Singleton
+    ScannerKeys scanners(ClusterNode cluster) {
+        return cluster.readNotes().scanners();
     }
 
     @Singleton

@@ -59,6 +59,7 @@ public final class AdminFixture {
                 tier.bills(), tier.insights(), tier.keys(), tier.encryption(), tier.webhooks(), tier.alerts(),
                 tier.transfers(), tier.activity(), tier.lines(), tier.prices(), tier.rollbacks(), tier.emptying())
                 .forEach(context::registerSingleton);
+        context.registerSingleton(tier.reads().scanners());
         var functions = new FunctionCatalog(tier.functions());
         context.registerSingleton(functions);
         context.registerSingleton(tier.triggers().get());

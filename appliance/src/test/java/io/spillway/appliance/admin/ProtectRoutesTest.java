@@ -181,7 +181,7 @@ class ProtectRoutesTest {
                         : method.invoke(tier.engine(), arguments));
         var policies = new PolicyRegistry(tier.routes().records(), null, tier.routes().prices(), Map.of(),
                 _ -> Set.of(),
-                upgrading, tier.engine().candidates(), Clock.systemUTC());
+                upgrading, tier.engine().candidates(), Duration.ZERO, Clock.systemUTC());
         String text = policy("*") + "protect: { history: 7d }";
         Policy policy = ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, text)).policy();
 

@@ -3,6 +3,7 @@ package io.spillway.appliance.tier;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -48,7 +49,7 @@ class PolicySchedulerTest {
                 });
         var candidates = (Candidates) Proxy.newProxyInstance(Candidates.class.getClassLoader(),
                 new Class<?>[]{Candidates.class}, (_, _, _) -> false);
-        var policies = new PolicyRegistry(records, null, null, Map.of(), _ -> Set.of(), null, candidates,
+        var policies = new PolicyRegistry(records, null, null, Map.of(), _ -> Set.of(), null, candidates, Duration.ZERO,
                 Clock.systemUTC());
         try (var runs = new PolicyScheduler(null, policies, records, Clock.systemUTC(), () -> true)) {
             runs.start();

@@ -68,6 +68,7 @@ import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.store.AccountAuthoriser;
+import io.spillway.cluster.store.ReadNotes;
 import io.spillway.cluster.upkeep.UpkeepJobs;
 import io.spillway.cluster.view.NodeView;
 import io.spillway.functions.registry.FunctionCatalog;
@@ -226,7 +227,7 @@ public final class TierOnDisk implements AutoCloseable {
 
     /** What the administration's routes ask. */
     public Tier routes() {
-        return new Tier(this::idleTriggers, cluster.store(), beans.getBean(SealedFunctions.class),
+        return new Tier(cluster.readNotes(), this::idleTriggers, cluster.store(), beans.getBean(SealedFunctions.class),
                 beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
                 beans.getBean(SingleSignOn.class), beans.getBean(TargetAdministration.class),
                 beans.getBean(Evacuations.class),
@@ -244,7 +245,8 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     /** What the routes of the tier ask. */
-    public record Tier(Supplier<FunctionTriggers> triggers, ObjectStore store, SealedFunctions functions,
+    public record Tier(ReadNotes reads, Supplier<FunctionTriggers> triggers, ObjectStore store,
+            SealedFunctions functions,
             Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
             TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
             PolicyRecords records,
@@ -269,7 +271,8 @@ public final class TierOnDisk implements AutoCloseable {
                 routes.webhooks(), routes.alerts(), routes.keys(), routes.transfers().jobs(), Map::of,
                 () -> Map.of(List.of("backup", "done"), 1),
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
-                () -> Map.of("requests", 0L), _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0, 0)),
+                () -> Map.of("requests", 0L), cluster.readNotes()::uncounted,
+                _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0, 0)),
                 () -> beans.getBean(ProtectionSurvey.class).latest().map(ProtectionSurvey.Result::rows)
                         .orElse(List.of()),
                 cluster.directory().namespaces(),

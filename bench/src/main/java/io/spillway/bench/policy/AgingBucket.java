@@ -35,8 +35,7 @@ import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.ObjectHead;
-import io.spillway.cluster.directory.TieringCommand.NoteReads;
-import io.spillway.cluster.directory.TieringCommand.ReadNote;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.BulkCommit;
@@ -47,7 +46,7 @@ import io.spillway.cluster.directory.engine.DirectorySettings;
 /**
  * A bucket whose objects were written over a month. One in a thousand becomes {@link #AGE} old in the hour before
  * {@code now}, as many in each of the hours that follow, and all others later. Those of an hour are spread evenly over
- * the keys. One in four has been read.
+ * the keys. One in four has been read twice, and a folder holds a thousand.
  *
  * @param hours in which objects come of age, the one before {@code now} among them
  */
@@ -59,6 +58,7 @@ record AgingBucket(long objects, int hours, Instant now) {
     private static final int SHARE = 1000;
     /** One object of so many has been read. */
     private static final int READ = 4;
+    private static final int FOLDER = 1000;
     private static final long BYTES = 128 << 10;
 
     AgingBucket {
@@ -102,7 +102,8 @@ record AgingBucket(long objects, int hours, Instant now) {
                     List.of(metachunk), WriteCondition.ALWAYS, settings.graces()));
             if (number % READ == 0) {
                 commands = Stream.concat(commands, Stream.of(
-                        new NoteReads(bucket, List.of(new ReadNote(head.key(), version, time)))));
+                        new TieringCommand.CountReads(bucket,
+                                List.of(new TieringCommand.ReadCount(head.key(), version, time, 2)))));
             }
             return commands.map(command -> new Operation(
                     new OperationId(HexId.inOrderOfTime(time.toEpochMilli(), random)), time, command));
@@ -121,7 +122,7 @@ record AgingBucket(long objects, int hours, Instant now) {
     }
 
     /** Between two keys of objects that come of age, there are as many others each time. */
-    private ObjectKey key(long number) {
+    ObjectKey key(long number) {
         long aging = due() * hours;
         long stride = objects / aging;
         long other = number - aging;
@@ -131,6 +132,6 @@ record AgingBucket(long objects, int hours, Instant now) {
         } else {
             place = other < aging * (stride - 1) ? other + other / (stride - 1) + 1 : number;
         }
-        return new ObjectKey(String.format(Locale.ROOT, "photos/2026/%010d.jpg", place));
+        return new ObjectKey(String.format(Locale.ROOT, "photos/%04d/%010d.jpg", place / FOLDER, place));
     }
 }

@@ -10,6 +10,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,9 +18,12 @@ import java.util.Set;
 
 import io.spillway.cloud.directory.DirectoryCloudStore;
 import io.spillway.cloud.directory.DirectoryTarget;
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.policy.Policy.PolicyVersion;
@@ -61,6 +65,28 @@ public final class PolicyPasses {
               - { name: old, when: object.age > days(%d), then: { tier: cold } }
             """.formatted(AgingBucket.ACCOUNT, AgingBucket.NAME, AgingBucket.AGE.toDays());
 
+    /** Full passes are compared by turns, so many times. */
+    private static final int TURNS = 3;
+    /** As many as a node counts in a minute, in batches of its size. */
+    private static final int COUNTED = 10_000;
+    private static final int BATCH = 100;
+
+    /** A rule that is added to the policy. It matches nothing, so that all passes plan as many moves, but it reads every folder or count. */
+    enum Extra {
+        NO_RULE(""), FOLDER_IDLE("folder(2).idle > days(30)"), FOLDER_SIZE("folder(2).size > 1*TiB"), READS(
+                "object.reads(days(30)) >= 3");
+
+        private final String when;
+
+        Extra(String when) {
+            this.when = when;
+        }
+
+        String rule() {
+            return when.isEmpty() ? "" : "  - { name: extra, when: " + when + ", then: { recall: {} } }";
+        }
+    }
+
     private PolicyPasses() {}
 
     /**
@@ -94,7 +120,7 @@ public final class PolicyPasses {
      */
     public static void main(String[] args) throws IOException, ObjectStoreException {
         DirectorySettings settings = DirectorySettings.in(Path.of(args[1]));
-        AgingBucket bucket = new AgingBucket(Long.parseLong(args[2]), PASSES,
+        AgingBucket bucket = new AgingBucket(Long.parseLong(args[2]), PASSES + TURNS * Extra.values().length,
                 Instant.now().truncatedTo(ChronoUnit.SECONDS));
         if (args[0].equals("bill")) {
             try (DirectoryEngine directory = DirectoryEngine.open(settings, Clock.systemUTC(), new SecureRandom())) {
@@ -113,7 +139,36 @@ public final class PolicyPasses {
                 print(pass(directory, bucket, hour), "%s pass of a policy over %,d objects, %,d of them newly due"
                         .formatted(hour == 0 ? "first" : "repeated", bucket.objects(), bucket.due()));
             }
+            for (int hour = PASSES; hour < bucket.hours(); hour++) {
+                Extra extra = Extra.values()[(hour - PASSES) % Extra.values().length];
+                print(pass(directory, bucket, hour, extra, RunRequest.Reach.EVERYTHING),
+                        "full pass over %,d objects with %s"
+                                .formatted(bucket.objects(),
+                                        extra == Extra.NO_RULE ? "the age rule alone" : extra.when));
+            }
+            for (int turn = 0; turn < TURNS; turn++) {
+                print(countReads(directory, bucket),
+                        "storing a minute's read counts of up to %,d objects".formatted(COUNTED));
+            }
         }
+    }
+
+    /** The objects are spread over the whole bucket, so that they share few pages. */
+    private static Pass<Integer> countReads(DirectoryEngine directory, AgingBucket bucket) throws ObjectStoreException {
+        ContainerRef ref = directory.findContainer(AgingBucket.NAME).orElseThrow().ref();
+        List<TieringCommand.ReadCount> reads = new ArrayList<>();
+        for (long number = 0; number < bucket.objects(); number += Math.ceilDiv(bucket.objects(), COUNTED)) {
+            Generation read = directory.candidates().current(ref, bucket.key(number)).orElseThrow().generation();
+            reads.add(new TieringCommand.ReadCount(read.key(), read.version(), bucket.now(), 1));
+        }
+        return Pass.of(() -> {
+            for (int at = 0; at < reads.size(); at += BATCH) {
+                var _ = directory.propose(
+                        new TieringCommand.CountReads(ref, reads.subList(at, Math.min(reads.size(), at + BATCH))))
+                        .applied();
+            }
+            return reads.size();
+        });
     }
 
     private static void print(Pass<?> pass, String what) {
@@ -132,11 +187,16 @@ public final class PolicyPasses {
      * @throws IllegalStateException if it planned anything but what came of age in the hour before
      */
     static Pass<RunReport> pass(DirectoryEngine directory, AgingBucket bucket, int hour) throws ObjectStoreException {
+        return pass(directory, bucket, hour, Extra.NO_RULE, RunRequest.Reach.CHANGED);
+    }
+
+    static Pass<RunReport> pass(DirectoryEngine directory, AgingBucket bucket, int hour, Extra extra,
+            RunRequest.Reach reach) throws ObjectStoreException {
         var store = new DirectoryCloudStore(new DirectoryTarget(Path.of("unused"), "unused", ""));
         Target cold = new Target("cold", "COLD", store, () -> {}, EncryptionKeys.NONE, Compression.off());
         var journal = new IntentJournal(directory.transitions(), Failpoints.NONE, new SecureRandom(),
                 Clock.systemUTC(), ClientsFirst.NOBODY);
-        var request = new RunRequest(policy(), bucket.now().plus(Duration.ofHours(hour)), RunRequest.Reach.CHANGED);
+        var request = new RunRequest(policy(extra), bucket.now().plus(Duration.ofHours(hour)), reach);
         var run = new PolicyRun(directory.candidates(), journal, _ -> Optional.of(cold), request,
                 Spending.Allowance.ALL,
                 new Expirer(directory.expiry(), SiteCopies.NONE, _ -> Optional.of(request.policy()),
@@ -146,7 +206,9 @@ public final class PolicyPasses {
         Pass<RunReport> pass = Pass.of(run::run);
         RunReport report = pass.found;
         long planned = report.rules().stream().mapToLong(RunReport.RuleCount::planned).sum();
-        boolean passesOver = hour == 0 ? report.passed() == 0 : report.passed() > 0;
+        boolean passesOver = hour == 0 || reach == RunRequest.Reach.EVERYTHING
+                ? report.passed() == 0
+                : report.passed() > 0;
         if (report.objects() != bucket.objects() || planned != bucket.due() || !passesOver
                 || !report.problems().isEmpty()) {
             throw new IllegalStateException("pass " + hour + " over " + bucket + " answered " + report);
@@ -159,7 +221,7 @@ public final class PolicyPasses {
         Tariff rare = PriceBooks.ours().find(new Place("aws", "us-east-1", "STANDARD_IA")).orElseThrow();
         var terms = new Terms(bucket.now(), Map.of("cold", rare), Map.of(), Optional.empty(), Map.of(), 0,
                 new Growth.None(), Optional.empty(), RemoteLayout.single(32 << 20, 16 << 20), 0);
-        Pass<Bill> pass = Pass.of(() -> PolicyBill.of(directory.candidates(), policy(), terms)
+        Pass<Bill> pass = Pass.of(() -> PolicyBill.of(directory.candidates(), policy(Extra.NO_RULE), terms)
                 .make(new PolicyBill.Course() {
                 }));
         Bill.Sum total = pass.found.total();
@@ -173,8 +235,8 @@ public final class PolicyPasses {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 
-    private static PolicyVersion policy() {
-        return switch (new PolicyChecker().check(POLICY, Set.of("cold"))) {
+    private static PolicyVersion policy(Extra extra) {
+        return switch (new PolicyChecker().check(POLICY + extra.rule(), Set.of("cold"))) {
             case CheckResult.Accepted(var policy) -> new PolicyVersion(policy, 1);
             case CheckResult.Rejected(var problems) -> throw new IllegalStateException(problems.toString());
         };

@@ -31,11 +31,15 @@ public final class KeyCommand extends ConsoleCommand {
             @Option(names = "--bucket", paramLabel = "NAME", defaultValue = "", description = "Restrict the key to this bucket.") String bucket,
             @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "", description = "With --bucket: restrict the key to this prefix.") String prefix,
             @Option(names = "--expires", paramLabel = "DURATION", defaultValue = "", description = "The key stops working after this time, such as 90d.") String expires,
+            @Option(names = "--scanner", description = "Let policies ignore its reads, as for a backup tool or a virus scanner.") boolean scanner,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, Object> request = new HashMap<>(
                 Map.of("account", account, "readOnly", readOnly, "bypassGovernance", bypassGovernance, "bucket", bucket,
                         "prefix", prefix, "expires", expires));
         request.values().removeIf(""::equals);
+        if (scanner) {
+            request.put("scanner", true);
+        }
         return answer.show(appliance, AccessCalls.createKey(request), KeyCommand::text);
     }
 
@@ -57,6 +61,18 @@ public final class KeyCommand extends ConsoleCommand {
     int enable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return change(AccessCalls.enableKey(id), appliance, answer);
+    }
+
+    @Command(name = "scanner", description = {"Marks a key as a scanner, whose reads policies ignore.",
+            "They then count neither for object.reads nor for the idle time of objects and folders."}, footer = {
+                    "%nExamples:",
+                    "  spillway key scanner SPWYABCDEFGHIJKLMNOP", "  spillway key scanner SPWYABCDEFGHIJKLMNOP --off"})
+    int scanner(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
+            @Option(names = "--off", description = "Count its reads again.") boolean off,
+            @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        return answer.show(appliance, off ? AccessCalls.unmarkScanner(id) : AccessCalls.markScanner(id),
+                key -> "policies " + (key.scanner() ? "ignore" : "count") + " the reads of key " + key.accessKeyId()
+                        + "\n");
     }
 
     private int change(Call<KeyAnswer> call, ApplianceOptions appliance, AnswerOptions answer)
@@ -96,7 +112,7 @@ public final class KeyCommand extends ConsoleCommand {
     private static String text(KeyAnswer[] keys) {
         TextTable table = new TextTable("ACCOUNT", "ACCESS KEY", "STATE", "PERMISSIONS");
         for (KeyAnswer key : keys) {
-            table.add(key.account(), key.accessKeyId(), state(key), key.rights());
+            table.add(key.account(), key.accessKeyId(), state(key), key.rights() + (key.scanner() ? "; scanner" : ""));
         }
         return table.toString();
     }

@@ -208,6 +208,9 @@ public final class StatusCommand extends ClientCommand {
         if (!target.state().equals("in service")) {
             return "the target " + target.state();
         }
+        if (target.restsUntil() == null && target.windowOpens() != null) {
+            return "a policy's window is closed, and its moves wait until " + TIME.format(target.windowOpens());
+        }
         return target.restsUntil() == null
                 ? "they are moved one after the other"
                 : "its budget is used up, and resets at " + TIME.format(target.restsUntil());

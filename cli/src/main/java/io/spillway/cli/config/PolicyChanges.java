@@ -89,7 +89,10 @@ final class PolicyChanges {
             log.append(Paragraph.fitted(PolicyPlanCommand.text(plan, List.of()) + bill(client, "After", text))).flush();
             confirmation.require("Policy " + name + (text == null ? " ends." : " comes in force."));
         }
-        client.execute(PolicyCalls.applyPlan(plan.plan()));
+        if (plan.irreversible().isPresent()) {
+            confirmation.require("Policy " + name + " comes in force. " + plan.irreversible().get());
+        }
+        client.execute(PolicyCalls.applyConfirmed(plan));
     }
 
     private static List<List<String>> buckets(PlanAnswer plan) {

@@ -89,8 +89,9 @@ public final class PolicyCommand extends ConsoleCommand {
         answer.preface(PolicyPlanCommand.text(plan, plan.examples()));
         confirmation.require(plan.next() == null
                 ? "Policy " + plan.policy() + " ends."
-                : "Policy " + plan.policy() + ", version " + plan.next() + ", comes in force.");
-        client.execute(PolicyCalls.applyPlan(plan.plan()));
+                : "Policy " + plan.policy() + ", version " + plan.next() + ", comes in force."
+                        + plan.irreversible().map(" "::concat).orElse(""));
+        client.execute(PolicyCalls.applyConfirmed(plan));
         return plan;
     }
 

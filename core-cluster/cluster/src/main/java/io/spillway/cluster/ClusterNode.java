@@ -60,6 +60,7 @@ import io.spillway.cluster.store.LocalReplicas;
 import io.spillway.cluster.store.OpenReads;
 import io.spillway.cluster.store.ReadNotes;
 import io.spillway.cluster.store.RecalledChunks;
+import io.spillway.cluster.store.ScannerKeys;
 import io.spillway.cluster.store.StoreSettings;
 import io.spillway.cluster.store.VersionRewrites;
 import io.spillway.cluster.tiered.ReadCache;
@@ -104,6 +105,7 @@ public final class ClusterNode implements AutoCloseable {
     private final Closing closing;
     private final Conscience conscience;
     private final DirectoryEngine directory;
+    private final ReadNotes notes;
     private final ClientUse clients;
     private final ClusterObjectStore store;
     private final Function<RemoteChunks, ObjectReader> readers;
@@ -198,7 +200,8 @@ public final class ClusterNode implements AutoCloseable {
                 DirectoryEngine.open(configuration.directorySettings(), configuration.member(), around.clock(),
                         around.ticks(), around.random()));
         ExecutorService threads = closing.opened(Executors.newVirtualThreadPerTaskExecutor());
-        ReadNotes notes = new ReadNotes(around.clock());
+        notes = new ReadNotes(around.clock(),
+                new ScannerKeys(directory.texts(), directory.levels(), directory::settingsStamp));
         StoreSettings settings = new StoreSettings(configuration.identity().node(), storage.metachunkBytes(),
                 storage.inlineBytes(), storage.policies(), storage.graces(), storage.longestRetention(), readBuffers,
                 new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE),
@@ -231,7 +234,7 @@ public final class ClusterNode implements AutoCloseable {
         restoreLosses = new RestoreLosses(directory.texts(), configuration.directory());
         readRestoreLosses();
         sweeper = new VolumeSweeper(directory.texts());
-        List<PeriodicTask> tasks = maintenance(storage, notes);
+        List<PeriodicTask> tasks = maintenance(storage);
         closing.opened(() -> PeriodicTask.drain(tasks, STOP_TIMEOUT));
         tasks.forEach(PeriodicTask::start);
         closing.opened(upkeep).start();
@@ -285,8 +288,12 @@ public final class ClusterNode implements AutoCloseable {
         return PeriodicTask.diskBound(name, interval, work.onlyIf(directory::leadsAny));
     }
 
+    public ReadNotes readNotes() {
+        return notes;
+    }
+
     /** The tasks may overlap: only the sweep walks the volumes, and it must not delay the rest. */
-    private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage, ReadNotes notes) {
+    private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage) {
         return List.of(PeriodicTask.diskBound("note reads", NOTES_EVERY, () -> notes.flush(directory)),
                 onLeader("index chunks", INDEX_EVERY, repair::indexBuckets),
                 onGroupLeaders("collect garbage", COLLECT_EVERY, collector::run),

@@ -2,6 +2,7 @@ package io.spillway.dashboard.policy;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -195,8 +196,11 @@ public class EditorPage {
     @Post("/plans/{id}/apply")
     HttpResponse<String> apply(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        PlanAnswer plan = PageAccess.visit(request)
-                .call(PolicyCalls.applyPlan(id, form.containsKey("text") ? Map.of("text", text(form)) : Map.of()));
+        Map<String, Object> seen = new HashMap<>(form.containsKey("text") ? Map.of("text", text(form)) : Map.of());
+        if (request.getParameters().contains("confirmRetention")) {
+            seen.put("confirmRetention", true);
+        }
+        PlanAnswer plan = PageAccess.visit(request).call(PolicyCalls.applyPlan(id, seen));
         return Visit.go(plan.next() == null ? "/policies" : "/policies/" + plan.policy());
     }
 
@@ -210,12 +214,19 @@ public class EditorPage {
         return plan.next() != null && plan.rules().stream().anyMatch(rule -> BillAnswer.deletes(rule.action()));
     }
 
+    /** What the apply button asks first; null for nothing. */
+    public static @Nullable String question(PlanAnswer plan) {
+        String effects = (deletes(plan) ? "This policy deletes objects. " : "")
+                + plan.irreversible().map(locks -> locks + " ").orElse("");
+        return effects.isEmpty() ? null : effects + "Apply it?";
+    }
+
     /** The label of the apply button. Deletions come first, even if none is due yet. */
     public static String applyLabel(PlanAnswer plan, String price) {
         if (plan.next() == null) {
             return "Remove this policy";
         }
-        Map<Boolean, Long> due = plan.rules().stream().collect(Collectors.partitioningBy(
+        Map<Boolean, Long> due = plan.rules().stream().filter(rule -> !rule.locks()).collect(Collectors.partitioningBy(
                 rule -> BillAnswer.deletes(rule.action()), Collectors.summingLong(rule -> rule.now().objects())));
         long deleted = due.getOrDefault(true, 0L);
         long moved = due.getOrDefault(false, 0L);
@@ -225,6 +236,7 @@ public class EditorPage {
                     ? "delete objects as they become due"
                     : "delete " + Words.count(deleted, "object") + " at the next run");
         }
+        plan.irreversible().ifPresent(_ -> effects.add("lock objects"));
         if (moved > 0) {
             effects.add("move " + Words.count(moved, "object") + " at the next run");
         }

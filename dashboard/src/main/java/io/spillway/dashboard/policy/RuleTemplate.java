@@ -8,6 +8,7 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.YamlReader;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
+
 /**
  * A rule to start a policy from.
  *
@@ -29,6 +30,15 @@ public record RuleTemplate(String name, String description, String condition, St
             new RuleTemplate("copy now, release later",
                     "Copies every object to the target, and keeps the local copy for 30 days.", "object.size > 0",
                     "{ tier: TARGET, keep: { local: 30d } }"),
+            new RuleTemplate("tier finished projects",
+                    "Moves a top-level folder as a whole once none of it was read or written for 90 days.",
+                    "folder(1).idle > days(90)", TIER),
+            new RuleTemplate("recall hot objects", "Brings back objects that were read three times within a week.",
+                    "object.reads(days(7)) >= 3", "{ recall: {} }"),
+            new RuleTemplate("retain records",
+                    "Locks objects under records/ for ten years from the end of their year. Needs object lock.",
+                    "object.key.startsWith(\"records/\")",
+                    "{ retain: { mode: governance, until: endOfYear(object.mtime) + years(10) } }"),
             new RuleTemplate("expire old logs", "Deletes objects under logs/ after a year.",
                     "object.key.startsWith(\"logs/\") && object.age > days(365)", EXPIRE),
             new RuleTemplate("keep five versions", "Deletes all but the five latest versions of each object.",
@@ -43,7 +53,7 @@ public record RuleTemplate(String name, String description, String condition, St
 
     /** Without a target, a rule that would move objects holds them, so that the policy is valid. */
     RuleTemplate to(Optional<String> target) {
-        return deletes()
+        return !action.contains("TARGET")
                 ? this
                 : new RuleTemplate(name, description, condition,
                         target.map(to -> action.replace("TARGET", scalar(to)))

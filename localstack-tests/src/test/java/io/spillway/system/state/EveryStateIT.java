@@ -30,6 +30,7 @@ class EveryStateIT extends SiteScenario {
         partner = site.newKey("partner");
         put(site.s3(partner), "unreplicated", "a", "text");
         admin = site.newAdminKey("anna");
+        site.cli.done("key create --account partner --scanner");
         site.cli.done("account quota partner --objects 777");
         site.cli.done("function deploy --name mask --on get:hot-notes", CommandLine.example("redact"));
         site.cli.done("target add cold --type directory --path", folder.resolve("cold"));
@@ -51,6 +52,7 @@ class EveryStateIT extends SiteScenario {
                 case QUOTAS -> assertThat(site.cli.json("account list").toString()).contains("777");
                 case FUNCTIONS, FUNCTION_MODULES ->
                     assertThat(get(site.s3(), "hot-notes", "a")).isEqualTo("[redacted]");
+                case SCANNER_KEYS -> assertThat(site.cli.done("key list")).contains("scanner");
                 case ADMIN_KEYS -> assertThat(site.admits(admin)).as("the admin key").isTrue();
                 case TARGETS -> assertThat(site.cli.done("target list")).contains("cold");
                 case PRICES -> assertThat(site.cli.done("target prices entered")).contains("0.0123");

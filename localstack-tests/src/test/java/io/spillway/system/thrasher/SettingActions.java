@@ -17,6 +17,7 @@ final class SettingActions {
             new Action("iam-user", 3, Feature.IDENTITIES, SettingActions::user),
             new Action("revoke", 4, SettingActions::revoke),
             new Action("quota", 1, SettingActions::quota),
+            new Action("scanner-key", 1, Deployment::isUpgraded, SettingActions::scannerKey),
             new Action("config-apply", 2, Deployment::isUpgraded, SettingActions::configApply),
             new Action("admin-key", 3, Feature.ADMINISTRATION, SettingActions::adminKey),
             new Action("webhook", 1, Feature.ADMINISTRATION, on -> endpoint(on, "webhook")),
@@ -64,6 +65,16 @@ final class SettingActions {
                 site -> admitted(key.send(site.s3(), "GET", "/"))).secretKind = Optional.of("access key");
         on.model.deny("writing with the read-only key " + key.keyId(),
                 site -> key.send(site.s3(), "PUT", "/forbidden").status() == 200);
+    }
+
+    private static void scannerKey(Deployment on) throws Exception {
+        Tenant tenant = on.any(on.tenants);
+        String id = Client.of(on.primary.json(tenant.namespace, "key create --scanner --account", tenant.account))
+                .keyId();
+        add(on, "scanner " + id, tenant, Fact.PRESENT, site -> site.json(tenant.namespace, "key list").valueStream()
+                .anyMatch(key -> key.get("accessKeyId").asText().equals(id) && key.path("scanner").asBoolean())
+                        ? Fact.PRESENT
+                        : Fact.ABSENT).secretKind = Optional.of("access key");
     }
 
     private static void user(Deployment on) throws Exception {

@@ -52,7 +52,7 @@ public record Room(long weekly, Optional<Instant> staying, Optional<Instant> mov
                 || week.target().equals(Line.HERE)).filter(week -> week.week() + switch (week.action()) {
                     case Action.Tier tier -> Math.ceilDiv((int) tier.keepLocal().toDays(), 7);
                     case Action.Expire _ -> 1;
-                    case Action.Store _,Action.Recall _,Action.Hold _,Action.Leave _ -> 0;
+                    case Action.Store _,Action.Recall _,Action.Hold _,Action.Leave _,Action.Retain _ -> 0;
                 } == number)
                 .mapToDouble(
                         week -> (week.bytes() + week.expected()) * (week.action() instanceof Action.Recall ? -1.0 : 1))

@@ -346,7 +346,7 @@ public final class Simulation {
             return Optional.of("rule \"" + rule.name()
                     + "\" is not in the estimate: it acts only when the disks fill up");
         }
-        return rule.isHold() || rule.then() instanceof Action.Store || !notices.matches(rule.name())
+        return rule.isHold() || rule.retains() || rule.then() instanceof Action.Store || !notices.matches(rule.name())
                 ? Optional.empty()
                 : Optional.of("rule \"" + rule.name() + "\" does nothing within a year: the objects that it matches are"
                         + " in place already, or another rule decides over them");

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.policy.DurationText;
 import io.spillway.policy.Rule.Action;
+import io.spillway.policy.language.ConditionLanguage.Compiled;
 import io.spillway.policy.language.Suggestion;
 import io.spillway.policy.yaml.Fields;
 import io.spillway.policy.yaml.Problems;
@@ -22,7 +24,7 @@ import io.spillway.policy.yaml.Yaml;
  */
 record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> knownStoragePolicies,
         Problems problems) {
-    private static final List<String> ACTIONS = List.of("tier", "store", "hold", "recall", "expire");
+    private static final List<String> ACTIONS = List.of("tier", "store", "hold", "recall", "expire", "retain");
     private static final Set<String> LATER = Set.of("replicate", "budget", "window");
     private static final String REMEDY = "write one action, as in \"then: { tier: NAME, keep: { local: 7d } }\","
             + " \"then: { store: NAME }\", \"then: { expire: {} }\", \"then: { hold: {} }\" or"
@@ -40,9 +42,14 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
         return REMEDY;
     }
 
-    Optional<Action> read(Yaml node) {
-        return Fields.of("\"then\"", node, Set.of("tier", "keep", "store", "hold", "recall", "expire"), LATER, problems)
-                .flatMap(this::action);
+    Optional<Action> read(Yaml node, Function<String, Compiled> language) {
+        return Fields
+                .of("\"then\"", node, Set.of("tier", "keep", "store", "hold", "recall", "expire", "retain"), LATER,
+                        problems)
+                .flatMap(then -> ACTIONS.stream().filter(then::has).toList().equals(List.of("retain"))
+                        && !then.has("keep")
+                                ? then.optional("retain").flatMap(new RetentionReader(language, problems)::read)
+                                : action(then));
     }
 
     /** Reads the one action among the fields. */

@@ -1,11 +1,13 @@
 package io.spillway.policy.check;
 
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 import io.spillway.policy.Budget;
@@ -85,7 +87,8 @@ public final class PolicyChecker {
         Problems problems = new Problems();
         try {
             var actions = new ActionReader(knownTargets, knownStoragePolicies, problems);
-            Optional<Policy> policy = read(YamlReader.read(text), new RulesReader(language, actions, prices, problems),
+            Optional<Policy> policy = read(YamlReader.read(text),
+                    zone -> new RulesReader(condition -> language.compile(condition, prices, zone), actions, problems),
                     new ProtectionReader(actions, problems), problems);
             if (policy.isPresent() && problems.isEmpty()) {
                 return new CheckResult.Accepted(policy.get());
@@ -142,7 +145,8 @@ public final class PolicyChecker {
         }
     }
 
-    private Optional<Policy> read(Yaml root, RulesReader reader, ProtectionReader protection, Problems problems) {
+    private Optional<Policy> read(Yaml root, Function<ZoneId, RulesReader> reader, ProtectionReader protection,
+            Problems problems) {
         return Fields.of("a policy", root, KEYS, LATER, problems).flatMap(fields -> {
             fields.requireVersion();
             Optional<String> name = name(fields, problems);
@@ -159,7 +163,8 @@ public final class PolicyChecker {
             Protection protect = protection.read(fields);
             List<Rule> rules = fields.has("protect") && !fields.has("rules")
                     ? List.of()
-                    : fields.requiredList("rules", RulesReader.example()).map(reader::read).orElse(List.of());
+                    : fields.requiredList("rules", RulesReader.example()).map(reader.apply(times.zone())::read)
+                            .orElse(List.of());
             rules.stream().filter(rule -> rule.pressure() == null && !Satisfiability.isNever(rule.when())
                     && Satisfiability.isNever(rule.after(minStay).when()))
                     .findFirst().ifPresent(rule -> problems.add(fields.at("minStay"), "with this \"minStay\", rule \""

@@ -1,20 +1,23 @@
 package io.spillway.policy.check;
 
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.spillway.policy.DurationText;
 import io.spillway.policy.Pressure;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.fact.Facts.ElapsedFact;
-import io.spillway.policy.language.ConditionLanguage;
 import io.spillway.policy.language.ConditionLanguage.Compiled;
-import io.spillway.policy.language.TargetPrices;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
 import io.spillway.policy.yaml.Fields;
@@ -33,15 +36,13 @@ final class RulesReader {
     private static final String EXAMPLE = "write rules as \"- { name: cold, when: 'object.age > days(30)',"
             + " then: { tier: NAME } }\"";
 
-    private final ConditionLanguage language;
+    private final Function<String, Compiled> language;
     private final ActionReader actions;
-    private final TargetPrices prices;
     private final Problems problems;
     private final Set<String> names = new HashSet<>();
     private final List<Rule> rules = new ArrayList<>();
 
-    RulesReader(ConditionLanguage language, ActionReader actions, TargetPrices prices, Problems problems) {
-        this.prices = prices;
+    RulesReader(Function<String, Compiled> language, ActionReader actions, Problems problems) {
         this.language = language;
         this.actions = actions;
         this.problems = problems;
@@ -78,7 +79,8 @@ final class RulesReader {
         Optional<Yaml.Scalar> written = fields.requiredText("when",
                 "write a condition, as in \"when: 'object.age > days(30)'\"");
         Optional<Compiled> when = written.flatMap(this::condition);
-        Optional<Action> then = fields.required("then", ActionReader.remedy()).flatMap(actions::read);
+        Optional<Action> then = fields.required("then", ActionReader.remedy())
+                .flatMap(node -> actions.read(node, language));
         if (when.isPresent() && when.get() instanceof Compiled.UnderPressure(var pool, var objects)) {
             Optional<Pressure.Mark> until = until(fields, pool, written.orElseThrow().at());
             then.ifPresent(action -> refuseUnderPressure(fields, action));
@@ -102,7 +104,10 @@ final class RulesReader {
     }
 
     /** One step of a timeline: from this age on. */
-    private record Step(Predicate.ElapsedIs age, Action then) {}
+    private record Step(Age age, Action then) {}
+
+    /** @param length by which steps are ordered */
+    private record Age(Predicate reached, Duration length, String text) {}
 
     /** Each step becomes a rule, the latest first: the latest that an object has reached decides. */
     private void readTimeline(Fields fields) {
@@ -120,14 +125,15 @@ final class RulesReader {
         if (when.isEmpty() || name.isEmpty()) {
             return;
         }
-        if (!(when.get() instanceof Compiled.Ready(Predicate objects)) || objects.timed().findAny().isPresent()) {
+        if (!(when.get() instanceof Compiled.Ready(Predicate objects))
+                || Stream.of(ElapsedFact.values()).anyMatch(objects::asksFor)) {
             problems.add(written.orElseThrow().at(), "the times of a timeline are those of its steps",
                     "leave object.age, object.idle and the pool out of \"when\", or write rules with \"then\" instead");
             return;
         }
         for (Step step : steps) {
-            Rule rule = new Rule(name.get() + ", after " + DurationText.written(step.age().duration()),
-                    Predicate.and(List.of(objects, step.age())), step.then());
+            Rule rule = new Rule(name.get() + ", after " + step.age().text(),
+                    Predicate.and(List.of(objects, step.age().reached())), step.then());
             refuseUseless(rule, written.orElseThrow().at());
             rules.add(rule);
         }
@@ -142,7 +148,7 @@ final class RulesReader {
         List<Step> steps = new ArrayList<>();
         for (Yaml item : items) {
             Fields.of("a step", item, Set.of("after", "tier", "keep", "store"), Set.of(), problems).ifPresent(step -> {
-                Optional<Predicate.ElapsedIs> age = step.requiredText("after", TIMELINE).flatMap(this::age);
+                Optional<Age> age = step.requiredText("after", TIMELINE).flatMap(this::age);
                 Optional<Action> then = step.has("store")
                         ? actions.action(step)
                         : step.required("tier", TIMELINE).flatMap(_ -> actions.action(step));
@@ -155,15 +161,21 @@ final class RulesReader {
                 }
             });
         }
-        steps.sort(Comparator.comparing((Step step) -> step.age().duration()).reversed());
+        steps.sort(Comparator.comparing((Step step) -> step.age().length()).reversed());
         return steps;
     }
 
     /** An age is written as in conditions. */
-    private Optional<Predicate.ElapsedIs> age(Yaml.Scalar after) {
-        if (language.compile("object.age >= " + after.text()) instanceof Compiled.Ready(Predicate.ElapsedIs age)
+    private Optional<Age> age(Yaml.Scalar after) {
+        Compiled compiled = language.apply("object.age >= " + after.text());
+        if (compiled instanceof Compiled.Ready(Predicate.NowIs age)
+                && age.date().length(DurationText::written).isPresent()) {
+            return age.date().length(DurationText::written)
+                    .map(text -> new Age(age, Duration.between(Instant.EPOCH, age.date().from(Instant.EPOCH)), text));
+        }
+        if (compiled instanceof Compiled.Ready(Predicate.ElapsedIs age)
                 && age.fact() == ElapsedFact.AGE && age.relation() == Relation.GREATER_OR_EQUAL) {
-            return Optional.of(age);
+            return Optional.of(new Age(age, age.duration(), DurationText.written(age.duration())));
         }
         problems.add(after.at(), "\"" + after.text() + "\" is not an age", "write days, as in \"after: days(30)\"");
         return Optional.empty();
@@ -183,9 +195,31 @@ final class RulesReader {
                         : mark.value() >= from.value())) {
             return Optional.of(mark);
         }
+        if (isNoFraction(from, at) || until.get() instanceof Compiled.UnderPressure(var mark, _)
+                && isNoFraction(mark, written.orElseThrow().at())) {
+            return Optional.empty();
+        }
+        if (!(until.get() instanceof Compiled.UnderPressure(var end, var rest)) || end.fact() != from.fact()
+                || !rest.equals(Predicate.always())) {
+            problems.add(written.orElseThrow().at(), "\"until\" has to be one comparison of " + from.fact().written()
+                    + ", which \"when\" compares", remedy);
+            return Optional.empty();
+        }
         problems.add(from.isFull() ? written.orElseThrow().at() : at,
                 "a rule that frees space must stop at a lower pool usage than it starts at", remedy);
         return Optional.empty();
+    }
+
+    /** Reports a level that no pool has, which is usually a percentage. */
+    private boolean isNoFraction(Pressure.Mark mark, Position at) {
+        if (mark.fact() != Pressure.Fact.USED || (mark.value() > 0 && mark.value() < 1)) {
+            return false;
+        }
+        BigDecimal percent = BigDecimal.valueOf(mark.value() > 1 && mark.value() < 100 ? mark.value() : 85)
+                .stripTrailingZeros();
+        problems.add(at, "pool.used is a fraction, so a mark lies between 0 and 1",
+                "for " + percent.toPlainString() + "%, write " + percent.movePointLeft(2).toPlainString());
+        return true;
     }
 
     private void refuseUnderPressure(Fields fields, Action action) {
@@ -215,7 +249,7 @@ final class RulesReader {
     }
 
     private Optional<Compiled> condition(Yaml.Scalar scalar) {
-        return switch (language.compile(scalar.text(), prices)) {
+        return switch (language.apply(scalar.text())) {
             case Compiled.Ready ready -> Optional.of(ready);
             case Compiled.UnderPressure pressure -> Optional.of(pressure);
             case Compiled.Refused(var faults) -> {
@@ -233,7 +267,7 @@ final class RulesReader {
                     "correct the condition, or remove the rule");
             return;
         }
-        rules.stream().filter(earlier -> earlier.precedence() == rule.precedence()).filter(
+        rules.stream().filter(earlier -> !rule.retains() && earlier.precedence() == rule.precedence()).filter(
                 earlier -> earlier.when().equals(rule.when()) || earlier.when().equals(Predicate.always())
                         && !rule.when().asksForPlace())
                 .findFirst()

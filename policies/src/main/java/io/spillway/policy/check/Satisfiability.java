@@ -28,7 +28,7 @@ final class Satisfiability {
                     || contradict(parts);
             case Predicate.Or(List<Predicate> parts) -> parts.stream().allMatch(Satisfiability::isNever);
             case Predicate.SizeIs _,Predicate.PlaceIs _ -> contradict(List.of(predicate));
-            case Predicate.Not _,Predicate.ElapsedIs _,Predicate.CreatedIs _,Predicate.MtimeIs _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.Residual _ ->
+            case Predicate.Not _,Predicate.ElapsedIs _,Predicate.CreatedIs _,Predicate.MtimeIs _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.NowIs _,Predicate.FolderSizeIs _,Predicate.ReadsAtLeast _,Predicate.Residual _ ->
                 false;
         };
     }
@@ -52,7 +52,7 @@ final class Satisfiability {
                     add(bounds, "mtime", relation, whole(instant.getEpochSecond(), instant.getNano()));
                 case Predicate.PlaceIs(Relation relation, long number) ->
                     add(bounds, "place", relation, BigInteger.valueOf(number));
-                case Predicate.Constant _,Predicate.And _,Predicate.Or _,Predicate.Not _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.Residual _ ->
+                case Predicate.Constant _,Predicate.And _,Predicate.Or _,Predicate.Not _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.NowIs _,Predicate.FolderSizeIs _,Predicate.ReadsAtLeast _,Predicate.Residual _ ->
                     {
                 }
             }

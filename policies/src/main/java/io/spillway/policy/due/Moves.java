@@ -26,7 +26,7 @@ public record Moves(Optional<String> from, Optional<String> storagePolicy) imple
             case Action.Store(String wanted) -> storagePolicy.filter(has -> !has.equals(wanted)).isPresent();
             case Action.Recall _ -> from.isPresent();
             case Action.Expire _ -> true;
-            case Action.Hold _,Action.Leave _ -> false;
+            case Action.Hold _,Action.Leave _,Action.Retain _ -> false;
         };
     }
 }

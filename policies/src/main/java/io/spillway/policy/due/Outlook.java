@@ -34,11 +34,20 @@ public final class Outlook {
 
     public static Outlook of(Policy policy, Facts facts) {
         Instants free = Instants.ALL;
+        Instants retained = Instants.NONE;
         List<Reign> reigns = new ArrayList<>();
         // A stable sort: the order of the file stays among rules of one kind.
         for (Rule rule : policy.rules().stream().filter(rule -> rule.judges(facts.place())).sorted(Comparator.comparing(
                 Rule::precedence)).toList()) {
             Instants matching = TruthOverTime.of(rule.when(), facts).whenTrue();
+            if (rule.then() instanceof Action.Retain retain) {
+                retained = retained
+                        .or(matching.and(Instants.between(Instant.MIN, retain.until(facts).orElse(Instant.MIN))));
+                continue;
+            }
+            if (rule.then() instanceof Action.Expire && !retained.equals(Instants.NONE)) {
+                matching = matching.minus(retained);
+            }
             reigns.add(new Reign(rule, matching.and(free)));
             free = free.minus(matching);
         }

@@ -12,10 +12,13 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.due.Outlook.Due;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.fact.Folder;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate.ElapsedIs;
 import io.spillway.policy.predicate.Predicate.Leaf;
+import io.spillway.policy.predicate.Predicate.NowIs;
+import io.spillway.policy.predicate.Predicate.ReadsAtLeast;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,8 @@ public final class Outlooks {
     private final boolean asksForReads;
     private final boolean asksForLocks;
     private final boolean asksForMtime;
+    /** Whether dates are no fixed time after the upload, so that each object has an outlook of its own. */
+    private final boolean asksForDates;
     private final Path first = new Path();
     /** Objects with an mtime of their own share no outlook, and must not be the example of a group that does. */
     private final Path firstWithMtime = new Path();
@@ -41,11 +46,12 @@ public final class Outlooks {
     public Outlooks(Policy policy) {
         this.policy = policy;
         List<Leaf> leaves = policy.rules().stream().flatMap(rule -> rule.when().leaves()).distinct().toList();
-        timeless = leaves.stream().filter(leaf -> !(leaf instanceof ElapsedIs)).toList();
+        timeless = leaves.stream().filter(leaf -> !(leaf instanceof ElapsedIs || leaf instanceof ReadsAtLeast))
+                .toList();
+        asksForDates = policy.retains() || leaves.stream().anyMatch(NowIs.class::isInstance);
         asksForLocks = policy.asksForLocks();
         asksForMtime = leaves.stream().anyMatch(Leaf::asksForMtime);
-        asksForReads = leaves.stream().anyMatch(leaf -> leaf instanceof ElapsedIs(var fact, _, _)
-                && fact == ElapsedFact.IDLE);
+        asksForReads = leaves.stream().anyMatch(leaf -> leaf.asksFor(ElapsedFact.IDLE));
     }
 
     /** The group of an object of which it is known when it was written. */
@@ -109,7 +115,8 @@ public final class Outlooks {
         /** What {@link Outlook#nextDue(Instant, java.util.function.Predicate)} says of an object of this group. */
         public Optional<Due> nextDue(Facts facts, Instant instant, Moves kind) {
             // Old versions count from when they were replaced, too.
-            if (asksForReads && facts.lastRead() != null || endsLocked(facts) || hasOwnMtime(facts)
+            if (asksForDates || asksForReads && facts.latestRead(1).isPresent() || endsLocked(facts)
+                    || hasOwnMtime(facts)
                     || !facts.place().isCurrent()) {
                 return Outlook.of(policy, facts).nextDue(instant, kind);
             }
@@ -140,11 +147,13 @@ public final class Outlooks {
             return due;
         }
 
-        /** The outlook of such an object if it is written at this instant, and never read. */
+        /** The outlook of such an object if it is written at this instant, and never read, and its folder is left alone from then on. */
         public Outlook written(Instant instant) {
+            Map<Integer, Folder> folders = new HashMap<>(example.folders());
+            folders.replaceAll((_, folder) -> new Folder(folder.prefix(), folder.size(), instant, instant));
             return Outlook.of(policy, new Facts(example.account(), example.container(), example.key(), example.size(),
                     instant, null, example.tags()).withLockedUntil(example.lockedUntil())
-                    .withMetadata(example.metadata()));
+                    .withMetadata(example.metadata()).withFolders(folders));
         }
     }
 }

@@ -115,6 +115,26 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
         }
 
         @Override
+        public TruthOverTime date(Predicate.NowIs node) {
+            return node.date().of(facts).map(date -> around(date, node.relation()))
+                    .map(matching -> new TruthOverTime(matching, matching.complement()))
+                    .orElse(TruthOverTime.constant(Truth.UNKNOWN));
+        }
+
+        @Override
+        public TruthOverTime folderSize(Predicate.FolderSizeIs node) {
+            return timeless(node);
+        }
+
+        @Override
+        public TruthOverTime reads(Predicate.ReadsAtLeast node) {
+            Instants hot = facts.latestRead(node.count())
+                    .map(read -> Instants.between(Instant.MIN, read.plus(node.period())))
+                    .orElse(Instants.NONE);
+            return new TruthOverTime(hot, hot.complement());
+        }
+
+        @Override
         public TruthOverTime locked(Predicate.IsLocked node) {
             Instant until = facts.lockedUntil();
             if (until == null) {

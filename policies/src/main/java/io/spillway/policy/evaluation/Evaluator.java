@@ -22,7 +22,7 @@ public final class Evaluator {
 
     /**
      * Any hold that matches wins; else the first rule that matches and expires objects, in the order of the file; else the first
-     * placement rule; else the object stays. A rule whose condition is unknown does not match.
+     * placement rule; else the object stays. A rule whose condition is unknown does not match, and none expires what a rule retains.
      */
     public static Verdict evaluate(PolicyVersion version, Facts facts, Instant instant) {
         return decide(version, version.policy().rules(), facts, instant);
@@ -48,8 +48,13 @@ public final class Evaluator {
         List<String> unknown = byTruth.getOrDefault(Truth.UNKNOWN, List.of()).stream().map(Rule::name).toList();
         String policy = version.policy().name();
         // The first of the least: the order of the file decides among rules of one kind.
-        Optional<Rule> deciding = byTruth.getOrDefault(Truth.TRUE, List.of()).stream().min(
-                Comparator.comparing(Rule::precedence));
+        Optional<Rule> deciding = byTruth.getOrDefault(Truth.TRUE, List.of()).stream()
+                .filter(rule -> switch (rule.precedence()) {
+                    case RETAIN -> false;
+                    case EXPIRE -> version.policy().retention(facts, instant).isEmpty();
+                    case HOLD, PLACEMENT -> true;
+                }).min(
+                        Comparator.comparing(Rule::precedence));
         return deciding.<Verdict>map(
                 rule -> new Verdict.Apply(policy, version.number(), unknown, rule.name(), rule.then())).orElseGet(
                         () -> new Verdict.Stay(policy, version.number(), unknown));

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.spillway.policy.DurationText;
 import io.spillway.policy.Pressure;
@@ -12,6 +13,8 @@ import io.spillway.policy.Rule;
 import io.spillway.policy.evaluation.Explanation.Explained;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.NamedFact;
+import io.spillway.policy.fact.Folder;
+import io.spillway.policy.fact.ObjectDate;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
@@ -31,6 +34,15 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
         if (!rule.judges(facts.place())) {
             return new Explained("about current versions; a rule is about old ones too if it names object.isCurrent,"
                     + " object.noncurrentAge or object.versions", Truth.FALSE, List.of());
+        }
+        if (rule.then() instanceof Rule.Action.Retain retain) {
+            Explained when = of(rule.when(), facts, now);
+            Optional<Instant> until = retain.until(facts);
+            return new Explained(
+                    "retains until " + until.map(date -> date + (date.isAfter(now) ? "" : ", which has passed"))
+                            .orElse("a date that is not known"),
+                    when.value().and(until.map(date -> Truth.of(date.isAfter(now))).orElse(Truth.UNKNOWN)),
+                    List.of(when));
         }
         Pressure pressure = rule.pressure();
         return pressure == null
@@ -124,6 +136,38 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
         return withFact(node, Facts.quoted(node.key()) + " in object.tags", Optional.ofNullable(facts.tags()).map(
                 tags -> tags.keySet().stream().sorted().map(Facts::quoted).collect(
                         Collectors.joining(", ", "[", "]"))));
+    }
+
+    @Override
+    public Explained date(Predicate.NowIs node) {
+        ObjectDate date = node.date();
+        Optional<String> length = date.length(DurationText::written);
+        if (length.isEmpty()) {
+            return leaf(node, "now", node.relation(), date.written(DurationText::written),
+                    date.of(facts).map(Instant::toString));
+        }
+        String folder = date.origin() instanceof ObjectDate.Origin.OfFolder(int depth, _) ? in(depth) : "";
+        return leaf(node, date.origin().written(), node.relation(), length.get(),
+                date.start(facts).map(start -> DurationText.written(Duration.between(start, now)) + folder));
+    }
+
+    @Override
+    public Explained folderSize(Predicate.FolderSizeIs node) {
+        return leaf(node, Folder.fact(node.depth(), "size"), node.relation(), Long.toString(node.bytes()),
+                facts.folder(node.depth()).map(folder -> folder.size() + in(node.depth())));
+    }
+
+    private String in(int depth) {
+        return facts.folder(depth).map(folder -> " for " + Facts.quoted(folder.prefix())).orElse("");
+    }
+
+    @Override
+    public Explained reads(Predicate.ReadsAtLeast node) {
+        long reads = IntStream.rangeClosed(1, Facts.MOST_READS)
+                .takeWhile(rank -> facts.latestRead(rank).filter(now.minus(node.period())::isBefore).isPresent())
+                .count();
+        return leaf(node, "object.reads(" + DurationText.written(node.period()) + ")", Relation.GREATER_OR_EQUAL,
+                Integer.toString(node.count()), Optional.of(reads + (reads == Facts.MOST_READS ? " or more" : "")));
     }
 
     @Override

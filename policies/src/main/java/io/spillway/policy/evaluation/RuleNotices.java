@@ -2,8 +2,10 @@ package io.spillway.policy.evaluation;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -11,13 +13,14 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.fact.ObjectDate;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
 
 /**
- * What sums over many objects would hide from a policy's author: rules that match nothing, and rules whose result depends on
+ * What sums over many objects would hide from a policy's author: locks that rules set, rules that match nothing, and rules whose result depends on
  * whether age counts from the upload or from the file's own time. For one thread.
  */
 public final class RuleNotices {
@@ -26,6 +29,7 @@ public final class RuleNotices {
     /** The two ages give very different results if they differ for this share of the objects that either of them matches. */
     private static final double VERY_DIFFERENT = 0.1;
 
+    private final Policy policy;
     private final Instant now;
     private final Instant later;
     private final List<Count> counts;
@@ -41,6 +45,13 @@ public final class RuleNotices {
         private boolean unknown;
         private double byUpload;
         private double byFile;
+        private double retained;
+        private Instant retainedUntil = Instant.MIN;
+
+        void retain(double versions, Instant until) {
+            retained += versions;
+            retainedUntil = until.isAfter(retainedUntil) ? until : retainedUntil;
+        }
 
         Count(Policy policy, Rule rule) {
             this.rule = rule;
@@ -50,11 +61,14 @@ public final class RuleNotices {
                             ? Predicate.and(parts.subList(0, parts.size() - 1))
                             : rule.when();
             this.readsAge = condition.leaves().anyMatch(leaf -> leaf instanceof Predicate.CreatedIs
-                    || leaf instanceof Predicate.ElapsedIs(ElapsedFact fact, _, _) && fact == ElapsedFact.AGE);
+                    || leaf instanceof Predicate.ElapsedIs(ElapsedFact fact, _, _) && fact == ElapsedFact.AGE
+                    || leaf instanceof Predicate.NowIs is
+                            && is.date().origin().equals(new ObjectDate.Origin.OfObject(ElapsedFact.AGE)));
         }
     }
 
     public RuleNotices(Policy policy, Instant now) {
+        this.policy = policy;
         this.now = now;
         this.later = now.plus(AHEAD);
         this.counts = policy.rules().stream().filter(rule -> rule.pressure() == null)
@@ -67,7 +81,11 @@ public final class RuleNotices {
     /** @param weight how many objects this one stands for */
     public void add(Facts facts, double weight) {
         objects += weight;
+        Optional<Policy.Retained> retention = policy.retention(facts, now);
         for (Count count : counts) {
+            if (retention.isPresent() && retention.get().rule().equals(count.rule.name())) {
+                count.retain(weight, retention.get().until());
+            }
             if (!count.matched) {
                 Truth truth = count.rule.matches(new MemoryEvaluation(facts, now));
                 count.unknown |= truth == Truth.UNKNOWN;
@@ -103,6 +121,7 @@ public final class RuleNotices {
             mine.unknown |= theirs.unknown;
             mine.byUpload += theirs.byUpload;
             mine.byFile += theirs.byFile;
+            mine.retain(theirs.retained, theirs.retainedUntil);
         }
     }
 
@@ -123,7 +142,26 @@ public final class RuleNotices {
                 .map(this::unmatched);
         Stream<String> ages = aged.stream().filter(count -> Math.abs(count.byFile - count.byUpload) > VERY_DIFFERENT
                 * Math.max(count.byFile, count.byUpload)).map(RuleNotices::ages);
-        return Stream.concat(unmatched, ages).toList();
+        return Stream.of(counts.stream().flatMap(RuleNotices::locks), unmatched, ages).flatMap(notices -> notices)
+                .toList();
+    }
+
+    private static Stream<String> locks(Count count) {
+        if (!(count.rule.then() instanceof Rule.Action.Retain retain)) {
+            return Stream.empty();
+        }
+        String existing = count.retained == 0
+                ? "no existing version"
+                : String.format(Locale.ROOT, "%,.0f existing version%s, the last until %s", count.retained,
+                        count.retained == 1 ? "" : "s", count.retainedUntil.truncatedTo(ChronoUnit.SECONDS));
+        return Stream.of("rule \"%s\" locks %s, and each new one that matches, in %s mode. %s".formatted(
+                count.rule.name(), existing,
+                retain.mode(), switch (retain.mode()) {
+                    case COMPLIANCE ->
+                        "This CANNOT BE UNDONE: nobody can delete them or shorten their locks, even after the policy is removed";
+                    case GOVERNANCE ->
+                        "The locks outlast the policy, and only a key that may bypass governance retention can lift them";
+                }));
     }
 
     private String unmatched(Count count) {
@@ -133,6 +171,7 @@ public final class RuleNotices {
                 count.rule.isHold() ? ", so it holds nothing" : "",
                 count.unknown
                         ? "it reads a fact that they lack, such as a tag"
+                                + (count.condition.folderDepths().findAny().isPresent() ? " or a folder that deep" : "")
                         : "if it should, compare its condition with the keys, sizes and times");
     }
 

@@ -1,6 +1,7 @@
 package io.spillway.policy.fact;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -22,10 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param place where it stands among the versions of its key
  * @param mtime when the file that it was made of was last modified; where no client said so, {@code created} stands in
  * @param metadata user metadata by lower-case name, without {@code x-amz-meta-}
+ * @param reads the counted reads, latest first; see {@link #latestRead}
+ * @param folders that the key lies in, by depth, as far as they were looked up
  */
 public record Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
         @Nullable Instant created, @Nullable Instant lastRead, @Nullable Map<String, String> tags,
-        @Nullable Instant lockedUntil, Place place, @Nullable Instant mtime, @Nullable Map<String, String> metadata) {
+        @Nullable Instant lockedUntil, Place place, @Nullable Instant mtime, @Nullable Map<String, String> metadata,
+        List<Instant> reads, Map<Integer, Folder> folders) {
+    /** The latest so many reads of a version are kept, which fit one row. */
+    public static final int MOST_READS = 100;
 
     /** The place's number, as a policy writes it. */
     public static final String PLACE = "object.versions";
@@ -38,6 +44,15 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
 
     /** The user metadata, as a policy writes it. */
     public static final String METADATA = "object.metadata";
+
+    /** Facts of a version without counted reads, whose folders are not known. */
+    public Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
+            @Nullable Instant created, @Nullable Instant lastRead, @Nullable Map<String, String> tags,
+            @Nullable Instant lockedUntil, Place place, @Nullable Instant mtime,
+            @Nullable Map<String, String> metadata) {
+        this(account, container, key, size, created, lastRead, tags, lockedUntil, place, mtime, metadata, List.of(),
+                Map.of());
+    }
 
     /** Facts of a version whose user metadata is not known. */
     public Facts(@Nullable String account, @Nullable String container, @Nullable String key, @Nullable Long size,
@@ -75,35 +90,70 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
     }
 
     public Facts withSize(long bytes) {
-        return new Facts(account, container, key, bytes, created, lastRead, tags, lockedUntil, place, mtime, metadata);
+        return new Facts(account, container, key, bytes, created, lastRead, tags, lockedUntil, place, mtime, metadata,
+                reads, folders);
     }
 
     public Facts withCreated(Instant instant) {
-        return new Facts(account, container, key, size, instant, lastRead, tags, lockedUntil, place, mtime, metadata);
+        return new Facts(account, container, key, size, instant, lastRead, tags, lockedUntil, place, mtime, metadata,
+                reads, folders);
     }
 
     public Facts withLastRead(Instant instant) {
-        return new Facts(account, container, key, size, created, instant, tags, lockedUntil, place, mtime, metadata);
+        return new Facts(account, container, key, size, created, instant, tags, lockedUntil, place, mtime, metadata,
+                reads, folders);
     }
 
     public Facts withTags(Map<String, String> all) {
-        return new Facts(account, container, key, size, created, lastRead, all, lockedUntil, place, mtime, metadata);
+        return new Facts(account, container, key, size, created, lastRead, all, lockedUntil, place, mtime, metadata,
+                reads, folders);
     }
 
     public Facts withPlace(Place among) {
-        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, among, mtime, metadata);
+        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, among, mtime, metadata,
+                reads, folders);
     }
 
     public Facts withLockedUntil(@Nullable Instant instant) {
-        return new Facts(account, container, key, size, created, lastRead, tags, instant, place, mtime, metadata);
+        return new Facts(account, container, key, size, created, lastRead, tags, instant, place, mtime, metadata, reads,
+                folders);
     }
 
     public Facts withMtime(@Nullable Instant instant) {
-        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, instant, metadata);
+        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, instant, metadata,
+                reads, folders);
     }
 
     public Facts withMetadata(@Nullable Map<String, String> all) {
-        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, mtime, all);
+        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, mtime, all, reads,
+                folders);
+    }
+
+    public Facts withReads(List<Instant> latestFirst) {
+        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, mtime, metadata,
+                latestFirst, folders);
+    }
+
+    public Facts withFolders(Map<Integer, Folder> byDepth) {
+        return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, mtime, metadata,
+                reads, byDepth);
+    }
+
+    public Optional<Folder> folder(int depth) {
+        return Optional.ofNullable(folders.get(depth));
+    }
+
+    /**
+     * The time of a read; empty if there were fewer. The last read stands in for the latest, since an import, an earlier release or a
+     * very busy node notes it without counting.
+     *
+     * @param rank 1 for the latest
+     */
+    public Optional<Instant> latestRead(int rank) {
+        if (rank == 1 && lastRead != null && (reads.isEmpty() || lastRead.isAfter(reads.getFirst()))) {
+            return Optional.of(lastRead);
+        }
+        return rank <= reads.size() ? Optional.of(reads.get(rank - 1)) : Optional.empty();
     }
 
     /** The value of {@code object.mtime}. */

@@ -9,7 +9,9 @@ import dev.cel.common.CelOptions;
 import dev.cel.common.CelOverloadDecl;
 import dev.cel.common.CelValidationResult;
 import dev.cel.common.Operator;
+import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
+import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.compiler.CelCompiler;
 import dev.cel.compiler.CelCompilerBuilder;
@@ -24,6 +26,7 @@ import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 import dev.cel.runtime.CelStandardFunctions;
 import dev.cel.runtime.CelStandardFunctions.StandardFunction;
+import io.spillway.policy.fact.Folder;
 
 /** cel-java set up with the facts, constants and functions of policies, and with limits that a hostile text cannot pass. */
 final class CelEnvironment {
@@ -46,12 +49,22 @@ final class CelEnvironment {
                 .addFunctionDeclarations(
                         CelFunctionDecl.newFunctionDeclaration("days",
                                 CelOverloadDecl.newGlobalOverload("days_int", SimpleType.DURATION, SimpleType.INT)),
-                        // It is never run: the translation asks the prices.
+                        // These are never run: the translation replaces them.
+                        unary(Vocabulary.YEARS, SimpleType.DURATION, SimpleType.INT),
+                        unary(Vocabulary.MONTHS, SimpleType.DURATION, SimpleType.INT),
+                        unary(Vocabulary.END_OF_YEAR, SimpleType.TIMESTAMP, SimpleType.TIMESTAMP),
+                        unary(Vocabulary.READS, SimpleType.INT, SimpleType.DURATION),
                         CelFunctionDecl.newFunctionDeclaration(Vocabulary.WORTHWHILE,
                                 CelOverloadDecl.newGlobalOverload("worthwhile_string_int", SimpleType.BOOL,
                                         SimpleType.STRING, SimpleType.INT)))
                 .addMacros(CelMacro.newGlobalMacro(Vocabulary.TAG, 1,
-                        (factory, _, key) -> Optional.of(tag(factory, key.getFirst()))));
+                        (factory, _, key) -> Optional.of(tag(factory, key.getFirst()))),
+                        CelMacro.newGlobalMacro(Vocabulary.FOLDER, 1,
+                                (factory, _, depth) -> folder(factory, depth.getFirst())),
+                        CelMacro.newReceiverMacro("reads", 1,
+                                (factory, target, period) -> ExpressionNames.dotted(target)
+                                        .filter("object"::equals)
+                                        .map(_ -> factory.newGlobalCall(Vocabulary.READS, period.getFirst()))));
         Vocabulary.FACTS.forEach(builder::addVar);
         Vocabulary.CONSTANTS.keySet().forEach(name -> builder.addVar(name, SimpleType.INT));
         compiler = builder.build();
@@ -63,6 +76,19 @@ final class CelEnvironment {
                         CelFunctionBinding.from("matches", String.class, String.class, RegularExpressions::find),
                         CelFunctionBinding.from("matches_string", String.class, String.class, RegularExpressions::find))
                 .build();
+    }
+
+    private static CelFunctionDecl unary(String name, CelType result, CelType argument) {
+        return CelFunctionDecl.newFunctionDeclaration(name, CelOverloadDecl.newGlobalOverload(name, result, argument));
+    }
+
+    /** {@code folder(2)} becomes one name, so that {@code folder(2).idle} is a fact like any other. */
+    private static Optional<CelExpr> folder(CelMacroExprFactory factory, CelExpr depth) {
+        return Optional.of(depth).filter(written -> written.getKind() == CelExpr.ExprKind.Kind.CONSTANT)
+                .map(CelExpr::constant)
+                .filter(constant -> constant.getKind() == CelConstant.Kind.INT64_VALUE).map(CelConstant::int64Value)
+                .filter(level -> level >= 1 && level <= Folder.DEEPEST)
+                .map(level -> factory.newIdentifier(Vocabulary.FOLDER + "(" + level + ")"));
     }
 
     /** {@code tag(k)} is {@code object.tags[k]}. */

@@ -1,5 +1,7 @@
 package io.spillway.policy.language;
 
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
@@ -30,8 +32,7 @@ public final class ConditionLanguage {
 
     /** All names that a condition may use, for those who write one. */
     public static SortedSet<String> words() {
-        SortedSet<String> words = new TreeSet<>(Vocabulary.FACTS.keySet());
-        words.addAll(Vocabulary.CONSTANTS.keySet());
+        SortedSet<String> words = new TreeSet<>(Vocabulary.offered());
         words.addAll(Vocabulary.FUNCTIONS);
         return words;
     }
@@ -43,18 +44,24 @@ public final class ConditionLanguage {
 
     /** The same where prices are known. */
     public Compiled compile(String text, TargetPrices prices) {
+        return compile(text, prices, ZoneOffset.UTC);
+    }
+
+    /** Compiles a condition whose years and months are those of a zone. */
+    public Compiled compile(String text, TargetPrices prices, ZoneId zone) {
         if (text.codePointCount(0, text.length()) > CelEnvironment.MAX_LENGTH) {
             return refused(0, "the condition is longer than " + CelEnvironment.MAX_LENGTH + " characters",
                     "split it into several rules");
         }
         try {
-            return compile(environment.parse(text), prices);
+            return compile(environment.parse(text), prices, zone);
         } catch (CelValidationException e) {
             return new Compiled.Refused(e.getErrors().stream().map(issue -> fault(text, issue)).toList());
         }
     }
 
-    private Compiled compile(CelValidationResult parsed, TargetPrices prices) throws CelValidationException {
+    private Compiled compile(CelValidationResult parsed, TargetPrices prices, ZoneId zone)
+            throws CelValidationException {
         CelAbstractSyntaxTree tree = parsed.getAst();
         List<Fault> unknown = ExpressionNames.check(tree.getExpr(), tree.getSource().getPositionsMap());
         if (!unknown.isEmpty()) {
@@ -65,7 +72,7 @@ public final class ConditionLanguage {
             return refused(0, "a condition is true or false, this one is of type " + checked.getResultType().name(),
                     "compare it with something, as in \"object.size > 64*MiB\"");
         }
-        return Translation.translate(environment, checked, prices);
+        return Translation.translate(environment, checked, prices, zone);
     }
 
     private static Compiled refused(int offset, String message, String remedy) {
@@ -77,7 +84,11 @@ public final class ConditionLanguage {
         Matcher overload = NO_OVERLOAD.matcher(issue.getMessage());
         if (overload.matches()) {
             return new Fault(offset, "types do not fit: " + operation(overload.group(1), overload.group(2)),
-                    remedy(overload.group(2)));
+                    switch (overload.group(1)) {
+                        case Vocabulary.READS -> "write the period as a duration, as in object.reads(days(7)) >= 3";
+                        case Vocabulary.END_OF_YEAR -> "write endOfYear(object.created) or endOfYear(object.mtime)";
+                        default -> remedy(overload.group(2));
+                    });
         }
         return new Fault(offset, "not a valid condition: " + shortened(issue.getMessage()),
                 issue.getMessage().contains(END)

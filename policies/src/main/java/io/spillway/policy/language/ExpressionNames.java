@@ -1,14 +1,15 @@
 package io.spillway.policy.language;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.ExprKind.Kind;
+import io.spillway.policy.fact.Folder;
 import io.spillway.policy.language.ConditionLanguage.Compiled.Fault;
 
 /**
@@ -16,6 +17,10 @@ import io.spillway.policy.language.ConditionLanguage.Compiled.Fault;
  * {@code object.sise} an undeclared {@code object}, which helps nobody.
  */
 final class ExpressionNames {
+    private static final String FOLDERS = "write folder(DEPTH).idle, .age or .size with a depth from 1 to "
+            + Folder.DEEPEST
+            + ", as in folder(1).idle > days(90)";
+
     private final ExpressionPositions positions;
     private final List<Fault> faults = new ArrayList<>();
 
@@ -66,9 +71,21 @@ final class ExpressionNames {
                     "leave this part out; the policy guide lists the facts of this version");
             return;
         }
-        Set<String> known = new HashSet<>(Vocabulary.FACTS.keySet());
-        known.addAll(Vocabulary.CONSTANTS.keySet());
-        report(at, "unknown fact \"" + name + "\"", Suggestion.among(name, known));
+        report(at, "unknown fact \"" + name + "\"",
+                meant(name).orElseGet(() -> Suggestion.among(name, Vocabulary.offered())));
+    }
+
+    /** How to write what an unknown name is about, where the nearest spelling would mislead. */
+    private static Optional<String> meant(String name) {
+        String words = name.toLowerCase(Locale.ROOT);
+        if (words.matches(".*(folder|prefix|directory|parent).*")) {
+            return Optional.of(FOLDERS);
+        }
+        if (words.matches(".*(lastread|lastaccess|atime|accessed).*")) {
+            return Optional.of("write the time since the last read, as in object.idle > days(90)");
+        }
+        return Optional.of("count reads within a period, as in object.reads(days(7)) >= 3")
+                .filter(_ -> words.matches("(.*[.])?(read|hits|heat|access|download).*"));
     }
 
     /** Whether it is one of the names, or a field of one (which the type check then judges). */
@@ -84,11 +101,16 @@ final class ExpressionNames {
             report(positions.function(call), "\"tag\" takes the key of one tag", "write tag(\"project\")");
             return false;
         }
+        if (function.equals(Vocabulary.FOLDER)) {
+            // A call with a valid depth has become a name.
+            report(positions.function(call), "\"folder\" takes one depth, written as a number", FOLDERS);
+            return false;
+        }
         if (!ExpressionPositions.isNamed(function) || Vocabulary.FUNCTIONS.contains(function)) {
             return true;
         }
         report(positions.function(call), "unknown function \"" + function + "\"",
-                Suggestion.among(function, Vocabulary.FUNCTIONS));
+                meant(function).orElseGet(() -> Suggestion.among(function, Vocabulary.FUNCTIONS)));
         return false;
     }
 

@@ -21,13 +21,17 @@ public final class Suggestion {
     /** The known name at most two edits away, or a third of its length for long ones. */
     public static Optional<String> nearest(String unknown, Collection<String> known) {
         String sought = unknown.toLowerCase(Locale.ROOT);
-        return known.stream().filter(name -> edits(sought, name.toLowerCase(Locale.ROOT)) <= allowance(name)).min(
-                Comparator.<String>comparingInt(name -> edits(sought, name.toLowerCase(Locale.ROOT)))
-                        .thenComparing(Comparator.naturalOrder()));
+        return known.stream().filter(name -> edits(sought, name.toLowerCase(Locale.ROOT)) <= allowance(name, unknown))
+                .min(
+                        Comparator.<String>comparingInt(name -> edits(sought, name.toLowerCase(Locale.ROOT)))
+                                .thenComparing(Comparator.naturalOrder()));
     }
 
-    private static int allowance(String name) {
-        return Math.min(Math.max(2, name.length() / 3), name.length() - 1);
+    /** That both begin with {@code object.} does not make two names alike. */
+    private static int allowance(String name, String unknown) {
+        int qualifier = name.startsWith("object.") && unknown.startsWith("object.") ? "object.".length() : 0;
+        int length = name.length() - qualifier;
+        return Math.min(Math.max(2, length / 3), length - 1);
     }
 
     /** Levenshtein's distance, by one row. */

@@ -2,6 +2,7 @@ package io.spillway.policy.language;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -51,18 +52,21 @@ final class Translation {
     private final CelEnvironment environment;
     private final CelAbstractSyntaxTree checked;
     private final TargetPrices prices;
+    private final DerivedFacts derived;
     private final ExpressionPositions positions;
     private final List<Fault> faults = new ArrayList<>();
 
-    private Translation(CelEnvironment environment, CelAbstractSyntaxTree checked, TargetPrices prices) {
+    private Translation(CelEnvironment environment, CelAbstractSyntaxTree checked, TargetPrices prices, ZoneId zone) {
         this.prices = prices;
+        this.derived = new DerivedFacts(this, zone);
         this.environment = environment;
         this.checked = checked;
         this.positions = new ExpressionPositions(checked.getSource().getPositionsMap());
     }
 
-    static Compiled translate(CelEnvironment environment, CelAbstractSyntaxTree checked, TargetPrices prices) {
-        Translation translation = new Translation(environment, checked, prices);
+    static Compiled translate(CelEnvironment environment, CelAbstractSyntaxTree checked, TargetPrices prices,
+            ZoneId zone) {
+        Translation translation = new Translation(environment, checked, prices, zone);
         translation.checkRegularExpressions(checked.getExpr());
         translation.checkMetadataNames(checked.getExpr());
         if (translation.faults.isEmpty()) {
@@ -200,6 +204,9 @@ final class Translation {
     }
 
     private Optional<Predicate> comparison(CelExpr fact, Relation relation, CelExpr constant) {
+        if (DerivedFacts.occurIn(fact) || DerivedFacts.occurIn(constant)) {
+            return derived.comparison(fact, relation, constant);
+        }
         return (fact(fact).isPresent() || text(fact).isPresent()) && isConstant(constant)
                 ? fold(constant).map(value -> compared(fact, relation, value)).orElse(Optional.of(Predicate.never()))
                 : Optional.empty();
@@ -268,6 +275,9 @@ final class Translation {
 
     /** What only cel-java can run. */
     private Predicate rest(CelExpr expression) {
+        if (DerivedFacts.occurIn(expression)) {
+            return derived.refuse(expression);
+        }
         if (holdsWorthwhile(expression)) {
             report(expression, "\"worthwhile\" can only be joined to the rest by &&, || and !",
                     "write \"worthwhile(\\\"cold\\\", 12) && object.age > days(30)\"");
@@ -311,7 +321,7 @@ final class Translation {
     }
 
     /** The value of a part without facts; a part that fails is reported. */
-    private Optional<Object> fold(CelExpr constant) {
+    Optional<Object> fold(CelExpr constant) {
         try {
             return Optional.of(environment.expression(checked, constant).fold());
         } catch (CelEvaluationException e) {
@@ -380,7 +390,7 @@ final class Translation {
         });
     }
 
-    private static boolean isCall(CelExpr expression, Operator operator) {
+    static boolean isCall(CelExpr expression, Operator operator) {
         return expression.getKind() == Kind.CALL && expression.call().function().equals(operator.getFunction());
     }
 
@@ -396,9 +406,10 @@ final class Translation {
         return fact(expression).filter(Vocabulary.TAGS::equals).isPresent();
     }
 
-    private static boolean isConstant(CelExpr expression) {
-        return !isWorthwhile(expression) && ExpressionNames.dotted(expression).map(Vocabulary.CONSTANTS::containsKey)
-                .orElseGet(() -> ExpressionPositions.children(expression).allMatch(Translation::isConstant));
+    static boolean isConstant(CelExpr expression) {
+        return !isWorthwhile(expression) && !DerivedFacts.isFunction(expression)
+                && ExpressionNames.dotted(expression).map(Vocabulary.CONSTANTS::containsKey)
+                        .orElseGet(() -> ExpressionPositions.children(expression).allMatch(Translation::isConstant));
     }
 
     private static boolean isWorthwhile(CelExpr expression) {
@@ -412,7 +423,7 @@ final class Translation {
                 : ExpressionPositions.children(expression).flatMap(Translation::factsIn);
     }
 
-    private void report(CelExpr at, String message, String remedy) {
+    void report(CelExpr at, String message, String remedy) {
         faults.add(new Fault(positions.start(at), message, remedy));
     }
 }

@@ -1,9 +1,13 @@
 package io.spillway.policy.language;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.MapType;
@@ -14,6 +18,8 @@ import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.FlagFact;
 import io.spillway.policy.fact.Facts.NamedFact;
 import io.spillway.policy.fact.Facts.TextFact;
+import io.spillway.policy.fact.Folder;
+import io.spillway.policy.fact.ObjectDate.Origin;
 
 /** The names that a condition may use in this version, and those that it may use in a later one. */
 final class Vocabulary {
@@ -23,7 +29,23 @@ final class Vocabulary {
     static final String TAG = "tag";
     static final String WORTHWHILE = "worthwhile";
 
-    static final Map<String, CelType> FACTS = Map.ofEntries(
+    static final String NOW = "now";
+    static final String FOLDER = "folder";
+    static final String READS = "object.reads";
+    static final String YEARS = "years";
+    static final String MONTHS = "months";
+    static final String END_OF_YEAR = "endOfYear";
+
+    /** The depth of each {@code folder(N).size}. */
+    static final Map<String, Integer> FOLDER_SIZES = IntStream.rangeClosed(1, Folder.DEEPEST).boxed()
+            .collect(Collectors.toUnmodifiableMap(depth -> Folder.fact(depth, "size"), depth -> depth));
+    static final Map<String, Origin> FOLDER_TIMES = FOLDER_SIZES.values().stream()
+            .flatMap(
+                    depth -> Stream.of(ElapsedFact.AGE, ElapsedFact.IDLE).map(fact -> new Origin.OfFolder(depth, fact)))
+            .collect(Collectors.toUnmodifiableMap(Origin::written, origin -> origin));
+
+    private static final Map<String, CelType> NAMED = Map.ofEntries(
+            Map.entry(NOW, SimpleType.TIMESTAMP),
             Map.entry(SIZE, SimpleType.INT),
             Map.entry(CREATED, SimpleType.TIMESTAMP),
             Map.entry(TAGS, MapType.create(SimpleType.STRING, SimpleType.STRING)),
@@ -45,11 +67,17 @@ final class Vocabulary {
             Map.entry(Pressure.Fact.USED.written(), SimpleType.DOUBLE),
             Map.entry(Pressure.Fact.FREE.written(), SimpleType.INT));
 
+    static final Map<String, CelType> FACTS = facts();
+
     static final Map<String, Long> CONSTANTS = Map.of("KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30, "TiB",
             1L << 40);
 
     static final Set<String> FUNCTIONS = Set.of(
             "days",
+            YEARS,
+            MONTHS,
+            END_OF_YEAR,
+            READS,
             "duration",
             "timestamp",
             "startsWith",
@@ -68,6 +96,20 @@ final class Vocabulary {
             "object.storageClass");
 
     private Vocabulary() {}
+
+    private static Map<String, CelType> facts() {
+        Map<String, CelType> facts = new HashMap<>(NAMED);
+        FOLDER_SIZES.keySet().forEach(name -> facts.put(name, SimpleType.INT));
+        FOLDER_TIMES.keySet().forEach(name -> facts.put(name, SimpleType.DURATION));
+        return Map.copyOf(facts);
+    }
+
+    /** The facts and constants to offer to an author; one depth of folders stands for all. */
+    static Set<String> offered() {
+        return Stream.concat(FACTS.keySet().stream(), CONSTANTS.keySet().stream())
+                .filter(name -> !name.startsWith(FOLDER) || name.startsWith(Folder.fact(1, "")))
+                .collect(Collectors.toSet());
+    }
 
     static Optional<ElapsedFact> elapsed(String name) {
         return Arrays.stream(ElapsedFact.values()).filter(fact -> fact.written().equals(name)).findFirst();

@@ -104,6 +104,24 @@ public record MemoryEvaluation(Facts facts, Instant now) implements PredicateVis
     }
 
     @Override
+    public Truth date(Predicate.NowIs node) {
+        return node.date().of(facts).map(date -> compare(node.relation(), now.compareTo(date))).orElse(Truth.UNKNOWN);
+    }
+
+    @Override
+    public Truth folderSize(Predicate.FolderSizeIs node) {
+        return facts.folder(node.depth())
+                .map(folder -> compare(node.relation(), Long.compare(folder.size(), node.bytes())))
+                .orElse(Truth.UNKNOWN);
+    }
+
+    @Override
+    public Truth reads(Predicate.ReadsAtLeast node) {
+        return Truth
+                .of(facts.latestRead(node.count()).filter(read -> now.isBefore(read.plus(node.period()))).isPresent());
+    }
+
+    @Override
     public Truth locked(Predicate.IsLocked node) {
         return facts.locked(now);
     }

@@ -11,6 +11,7 @@ import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.FlagFact;
 import io.spillway.policy.fact.Facts.NamedFact;
 import io.spillway.policy.fact.Facts.TextFact;
+import io.spillway.policy.fact.ObjectDate;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.scope.QualifiedName;
 
@@ -43,8 +44,10 @@ public sealed interface Predicate {
             case TextIs text when text.fact() == NamedFact.CONTAINER ->
                 new Constant(text.match().holds(QualifiedName.local(container), text
                         .text()));
-            case TextIn in when in.fact() == NamedFact.ACCOUNT -> new Constant(in.values().contains(account));
-            case TextIn in when in.fact() == NamedFact.CONTAINER -> new Constant(in.values().contains(container));
+            case TextIn in when in.fact() == NamedFact.ACCOUNT ->
+                new Constant(in.values().contains(QualifiedName.local(account)));
+            case TextIn in when in.fact() == NamedFact.CONTAINER ->
+                new Constant(in.values().contains(QualifiedName.local(container)));
             case Constant _,Leaf _ -> this;
         };
     }
@@ -66,6 +69,7 @@ public sealed interface Predicate {
             case PlaceIs _ -> true;
             case IsSet(FlagFact fact) -> fact == FlagFact.CURRENT;
             case ElapsedIs(ElapsedFact fact, _, _) -> fact == ElapsedFact.NONCURRENT_AGE;
+            case NowIs(_, ObjectDate date) -> date.origin().fact() == ElapsedFact.NONCURRENT_AGE;
             default -> false;
         });
     }
@@ -75,22 +79,49 @@ public sealed interface Predicate {
         return leaves().anyMatch(leaf -> switch (leaf) {
             case MtimeIs _ -> true;
             case ElapsedIs(ElapsedFact fact, _, _) -> fact == ElapsedFact.FILE_AGE;
+            case NowIs(_, ObjectDate date) -> date.origin().fact() == ElapsedFact.FILE_AGE;
             case Residual(Condition condition) -> condition.text().contains(Facts.MTIME);
             default -> false;
         });
     }
 
-    /** Whether it reads user metadata, which costs one more lookup for each object. */
+    /** Whether it reads user metadata or read counts, which costs one more lookup for each object. */
     default boolean asksForMetadata() {
         return leaves().anyMatch(leaf -> switch (leaf) {
             case TextIs(TextFact fact, _, _) -> fact instanceof Facts.MetadataFact;
             case TextIn(TextFact fact, _) -> fact instanceof Facts.MetadataFact;
             case Residual(Condition condition) -> condition.text().contains(Facts.METADATA);
+            case ReadsAtLeast _ -> true;
             default -> false;
         });
     }
 
-    /** Its comparisons with time that passes; all else in it is the same at every instant. */
+    /** Whether it compares this time of the object or of its folder. */
+    default boolean asksFor(ElapsedFact wanted) {
+        return leaves().anyMatch(leaf -> switch (leaf) {
+            case ElapsedIs(ElapsedFact fact, _, _) -> fact == wanted;
+            case NowIs(_, ObjectDate date) -> date.origin().fact() == wanted;
+            case ReadsAtLeast _ -> wanted == ElapsedFact.IDLE;
+            default -> false;
+        });
+    }
+
+    /** The depth of each folder that it asks for, once for each leaf. */
+    default Stream<Integer> folderDepths() {
+        return leaves().flatMap(leaf -> switch (leaf) {
+            case FolderSizeIs(int depth, _, _) -> Stream.of(depth);
+            case NowIs(_, ObjectDate(ObjectDate.Origin.OfFolder(int depth, _), _, _)) -> Stream.of(depth);
+            default -> Stream.<Integer>empty();
+        });
+    }
+
+    /** Whether it asks for a folder, read counts or the calendar, none of which changes a fixed time after a column of the object. */
+    default boolean asksForDerivedFacts() {
+        return leaves().anyMatch(
+                leaf -> leaf instanceof NowIs || leaf instanceof FolderSizeIs || leaf instanceof ReadsAtLeast);
+    }
+
+    /** Its comparisons of the object's own times with a fixed duration. */
     default Stream<ElapsedIs> timed() {
         return leaves().filter(ElapsedIs.class::isInstance).map(ElapsedIs.class::cast);
     }
@@ -228,6 +259,30 @@ public sealed interface Predicate {
         }
     }
 
+    /** The instant of the evaluation, compared with a date of the object or of its folder. */
+    record NowIs(Relation relation, ObjectDate date) implements Leaf {
+        @Override
+        public <R> R accept(PredicateVisitor<R> visitor) {
+            return visitor.date(this);
+        }
+    }
+
+    /** The bytes of all current objects in the object's folder at this depth. */
+    record FolderSizeIs(int depth, Relation relation, long bytes) implements Leaf {
+        @Override
+        public <R> R accept(PredicateVisitor<R> visitor) {
+            return visitor.folderSize(this);
+        }
+    }
+
+    /** The version was read at least {@code count} times, from 1 to {@link Facts#MOST_READS}, within the period before now. */
+    record ReadsAtLeast(int count, Duration period) implements Stored {
+        @Override
+        public <R> R accept(PredicateVisitor<R> visitor) {
+            return visitor.reads(this);
+        }
+    }
+
     record Residual(Condition condition) implements Leaf {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
@@ -340,6 +395,12 @@ public sealed interface Predicate {
         R textIn(Predicate.TextIn node);
 
         R hasTag(Predicate.HasTag node);
+
+        R date(Predicate.NowIs node);
+
+        R folderSize(Predicate.FolderSizeIs node);
+
+        R reads(Predicate.ReadsAtLeast node);
 
         R locked(Predicate.IsLocked node);
 

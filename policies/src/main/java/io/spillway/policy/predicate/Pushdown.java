@@ -5,6 +5,7 @@ import java.util.List;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.ObjectDate;
 import io.spillway.policy.predicate.Predicate.PredicateVisitor;
 
 /**
@@ -103,6 +104,33 @@ public record Pushdown(Predicate candidates, boolean exact) {
         @Override
         public Pushdown hasTag(Predicate.HasTag node) {
             return unanswered();
+        }
+
+        @Override
+        public Pushdown date(Predicate.NowIs node) {
+            ObjectDate date = node.date();
+            ElapsedFact fact = date.origin().fact();
+            Relation relation = signed(node.relation());
+            if (fact == ElapsedFact.NONCURRENT_AGE) {
+                return new Pushdown(Predicate.never(), true);
+            }
+            // Every object is at least as old and as idle as its folder, but a young folder may have old objects.
+            if (!relation.holds(-1)) {
+                return new Pushdown(new Predicate.ElapsedIs(fact, Relation.GREATER_OR_EQUAL, date.shortest()), false);
+            }
+            return !relation.holds(1) && date.origin() instanceof ObjectDate.Origin.OfObject
+                    ? new Pushdown(new Predicate.ElapsedIs(fact, Relation.LESS_OR_EQUAL, date.longest()), false)
+                    : unanswered();
+        }
+
+        @Override
+        public Pushdown folderSize(Predicate.FolderSizeIs node) {
+            return unanswered();
+        }
+
+        @Override
+        public Pushdown reads(Predicate.ReadsAtLeast node) {
+            return negated ? unanswered() : stored(node);
         }
 
         @Override

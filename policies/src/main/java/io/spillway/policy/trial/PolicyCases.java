@@ -1,12 +1,11 @@
 package io.spillway.policy.trial;
 
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -22,7 +21,6 @@ import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Explanation;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
@@ -33,12 +31,11 @@ import io.spillway.policy.yaml.Problems;
 import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.YamlReader;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
-import org.jspecify.annotations.Nullable;
 
 /** The cases of one policy: a file that stands beside it. */
 public final class PolicyCases {
     private static final String NONE = "none";
-    private static final String EXAMPLE = "write cases as \"- { name: old films go, given: { key: a.mov, size: 2GiB, created: 2026-01-01 },"
+    static final String EXAMPLE = "write cases as \"- { name: old films go, given: { key: a.mov, size: 2GiB, created: 2026-01-01 },"
             + " at: 2026-03-01, expect: { rule: films } }\"";
 
     private static final Pattern PAIR = Pattern.compile("([a-z0-9-]+)[+]([a-z0-9-]+)");
@@ -55,9 +52,11 @@ public final class PolicyCases {
      * @param line where it begins
      * @param rule that decides; {@value #NONE} if none should
      * @param due when the next rule moves the object, to the second, or {@code day} alone
+     * @param pressed the capacity rules that are active at the given pool level
+     * @param retained until when rules lock the object: a day, an instant or {@value #NONE}
      */
     private record Case(int line, String name, Facts given, Instant at, Optional<String> rule, Optional<String> action,
-            Optional<Instant> due, boolean day) {}
+            Optional<Instant> due, boolean day, Set<String> pressed, Optional<String> retained) {}
 
     /** What became of the file. */
     public sealed interface Read {
@@ -131,12 +130,12 @@ public final class PolicyCases {
         return Fields.of("a case", item, Set.of("name", "given", "at", "expect"), Set.of(), problems)
                 .flatMap(fields -> {
                     Optional<String> name = fields.requiredText("name", "give the case a name").map(Yaml.Scalar::text);
-                    Optional<Facts> given = fields.required("given", EXAMPLE)
-                            .flatMap(node -> facts(node, policy, problems));
+                    Optional<Given> given = fields.required("given", EXAMPLE)
+                            .flatMap(node -> Given.read(node, policy, problems));
                     Optional<Instant> at = fields.instant("at");
                     Optional<Fields> expect = fields.required("expect", EXAMPLE)
                             .flatMap(node -> Fields.of("\"expect\"", node,
-                                    Set.of("rule", "action", "due"), Set.of(), problems));
+                                    Set.of("rule", "action", "due", "retained"), Set.of(), problems));
                     if (expect.filter(Fields::isEmpty).isPresent()) {
                         problems.add(fields.at("expect"), "the case expects nothing",
                                 "name a rule, an action or a due date");
@@ -147,94 +146,43 @@ public final class PolicyCases {
                             .ifPresent(rule -> problems.add(rule.at(), "the policy has no rule \"" + rule.text() + "\"",
                                     "correct the name, or write none"));
                     return name.flatMap(called -> given.flatMap(facts -> at.flatMap(instant -> expect.map(
-                            wanted -> new Case(fields.at().line(), called, facts, instant, text(wanted, "rule"),
+                            wanted -> new Case(fields.at().line(), called, facts.facts(), instant, text(wanted, "rule"),
                                     text(wanted,
                                             "action"),
                                     wanted.has("due") ? wanted.instant("due") : Optional.empty(),
-                                    text(wanted, "due").filter(due -> !due.contains("T")).isPresent())))));
+                                    text(wanted, "due").filter(due -> !due.contains("T")).isPresent(), facts.pressed(),
+                                    retained(wanted))))));
                 });
     }
 
-    private static Optional<String> text(Fields fields, String key) {
+    private static Optional<String> retained(Fields expect) {
+        return text(expect, "retained").flatMap(until -> until.equals(NONE)
+                ? Optional.of(NONE)
+                : expect.instant("retained").map(instant -> until.contains("T") ? instant.toString() : until));
+    }
+
+    static Optional<String> text(Fields fields, String key) {
         return fields.optionalText(key, EXAMPLE).map(Yaml.Scalar::text);
-    }
-
-    private static Optional<Facts> facts(Yaml node, Policy policy, Problems problems) {
-        return Fields
-                .of("\"given\"", node,
-                        Set.of("key", "size", "created", "read", "bucket", "tags", "versions", "replaced", "marker",
-                                "locked", "mtime", "metadata"),
-                        Set.of(), problems)
-                .map(
-                        given -> new Facts(policy.applies().account(), text(given, "bucket").orElse(null),
-                                text(given, "key")
-                                        .orElse(null),
-                                given.has("size") ? size(given) : null,
-                                given.has("created")
-                                        ? given.instant("created").orElse(null)
-                                        : null,
-                                given.has("read") ? given.instant("read").orElse(null) : null,
-                                given.optional("tags").map(tags -> pairs("tags", tags, problems)).orElse(null))
-                                .withMtime(given.has("mtime") ? given.instant("mtime").orElse(null) : null)
-                                .withMetadata(given.optional("metadata").map(all -> pairs("metadata", all, problems))
-                                        .orElse(null))
-                                .withLockedUntil(given.has("locked") ? given.instant("locked").orElse(null) : null)
-                                .withPlace(place(given, problems)));
-    }
-
-    /** A case that says nothing of versions is about a current one. */
-    private static Place place(Fields given, Problems problems) {
-        String remedy = "write \"versions: 3, replaced: 2026-01-02\" for an old version: its place, newest first, and when"
-                + " the next newer one was written";
-        Optional<Yaml.Scalar> number = given.optionalText("versions", remedy);
-        Optional<Instant> replaced = given.has("replaced") ? given.instant("replaced") : Optional.empty();
-        long place = number.map(Yaml.Scalar::text).filter(text -> text.matches("[1-9][0-9]{0,8}")).map(Long::valueOf)
-                .orElse(replaced.isPresent() ? 2L : 1L);
-        if (number.filter(text -> !text.text().equals(Long.toString(place))).isPresent()
-                || given.has("versions") && place > 1 != given.has("replaced")) {
-            problems.add(given.at("versions"), "this is no place of a version", remedy);
-        }
-        return new Place(place, replaced.orElse(null), given.optionalText("marker", "write \"marker: true\"").filter(
-                text -> text.text().equals("true")).isPresent());
-    }
-
-    private static Map<String, String> pairs(String what, Yaml node, Problems problems) {
-        String remedy = "write %1$s as \"%1$s: { project: apollo }\", or \"%1$s: {}\" for none".formatted(what);
-        Map<String, String> pairs = new HashMap<>();
-        if (node instanceof Yaml.Mapping(_, List<Yaml.Entry> entries)) {
-            for (Yaml.Entry entry : entries) {
-                if (entry.value() instanceof Yaml.Scalar value) {
-                    pairs.put(entry.key(), value.empty() ? "" : value.text());
-                } else {
-                    problems.add(entry.value().at(),
-                            "a value in \"" + what + "\" has to be a text, this is " + entry.value().kind(), remedy);
-                }
-            }
-        } else {
-            problems.add(node.at(), "\"" + what + "\" has to be a mapping, this is " + node.kind(), remedy);
-        }
-        return pairs;
-    }
-
-    /** Listings give bytes, so a plain number is one of those. */
-    private static @Nullable Long size(Fields given) {
-        return given.optionalText("size", EXAMPLE).map(Yaml.Scalar::text).filter(text -> text.matches("[0-9]{1,18}"))
-                .map(Long::valueOf).or(() -> given.size("size")).orElse(null);
     }
 
     /** Lets the policy decide over every case. */
     public Result run(Policy policy) {
         List<Outcome> outcomes = new ArrayList<>();
-        List<String> undecided = new ArrayList<>(policy.rules().stream().filter(rule -> rule.pressure() == null).map(
-                Rule::name).toList());
+        List<String> undecided = new ArrayList<>(policy.rules().stream().filter(rule -> rule.pressure() == null
+                || cases.stream().anyMatch(one -> !one.pressed().isEmpty())).map(
+                        Rule::name)
+                .toList());
         int rules = undecided.size();
         for (Case one : cases) {
             Policy governing = governs(policy, one.given())
-                    ? policy
+                    ? policy.pressed(one.pressed())
                     : policy.narrowed(policy.rules().stream().collect(
                             Collectors.toMap(Rule::name, _ -> Predicate.never())));
             Verdict verdict = Evaluator.evaluate(new PolicyVersion(governing, 1), one.given(), one.at());
-            outcomes.add(new Outcome(one.line(), one.name(), failure(governing, one, verdict)));
+            Optional<Policy.Retained> lock = governing.retention(one.given(), one.at());
+            lock.ifPresent(retained -> undecided.remove(retained.rule()));
+            outcomes.add(new Outcome(one.line(), one.name(),
+                    failure(governing, one, expected(one, verdict, lock)).or(() -> failure(one, lock))));
             if (verdict instanceof Verdict.Apply apply) {
                 undecided.remove(apply.rule());
             }
@@ -247,6 +195,7 @@ public final class PolicyCases {
                 one(leaf).ifPresent(always -> parts.add("rule \"" + rule.name() + "\": " + Explanation.of(leaf,
                         new Facts(null, null, null, null, null, null, null), Instant.EPOCH).text().replace(
                                 " (it is not known)", "")
+                        .replace(" (it is 0)", "")
                         + " is " + always + " in every case"));
             }
         }
@@ -271,6 +220,29 @@ public final class PolicyCases {
                                 ? Truth.FALSE
                                 : Truth.UNKNOWN)
                         .name().toLowerCase(Locale.ROOT));
+    }
+
+    /** A rule that retains acts beside the one that decides, so a case may expect either. */
+    private static Verdict expected(Case one, Verdict verdict, Optional<Policy.Retained> lock) {
+        return lock
+                .filter(retained -> one.rule().map(retained.rule()::equals)
+                        .orElse(one.action().orElse("").startsWith("retain")))
+                .<Verdict>map(retained -> new Verdict.Apply(verdict.policy(), verdict.version(), verdict.unknownRules(),
+                        retained.rule(), retained.then()))
+                .orElse(verdict);
+    }
+
+    /** A day is one of the policy's zone, in which its years end. */
+    private static Optional<String> failure(Case one, Optional<Policy.Retained> lock) {
+        String until = lock.map(retained -> retained.until().toString()).orElse(NONE);
+        String day = lock
+                .map(retained -> LocalDate.ofInstant(retained.until(), retained.then().date().zone()).toString())
+                .orElse(NONE);
+        return one.retained().filter(expected -> !expected.equals(until) && !expected.equals(day))
+                .map(expected -> "expected " + (expected.equals(NONE) ? "no retention" : "retention until " + expected)
+                        + ", and "
+                        + lock.map(retained -> "rule \"" + retained.rule() + "\" retains it until " + until)
+                                .orElse("no rule retains it"));
     }
 
     private static Optional<String> failure(Policy policy, Case one, Verdict verdict) {

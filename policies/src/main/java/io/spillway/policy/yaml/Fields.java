@@ -137,16 +137,18 @@ public final class Fields {
 
     /** A required instant, or a day, which stands for its midnight in UTC. */
     public Optional<Instant> instant(String key) {
-        return requiredText(key, INSTANT_REMEDY).flatMap(written -> {
-            try {
-                return Optional.of(written.text().length() == "2026-12-24".length()
-                        ? LocalDate.parse(written.text()).atStartOfDay(ZoneOffset.UTC).toInstant()
-                        : Instant.parse(written.text()));
-            } catch (DateTimeException _) {
-                problems.add(written.at(), "\"" + written.text() + "\" is no time", INSTANT_REMEDY);
-                return Optional.empty();
-            }
-        });
+        return requiredText(key, INSTANT_REMEDY).flatMap(this::instant);
+    }
+
+    public Optional<Instant> instant(Yaml.Scalar written) {
+        try {
+            return Optional.of(written.text().length() == "2026-12-24".length()
+                    ? LocalDate.parse(written.text()).atStartOfDay(ZoneOffset.UTC).toInstant()
+                    : Instant.parse(written.text()));
+        } catch (DateTimeException _) {
+            problems.add(written.at(), "\"" + written.text() + "\" is no time", INSTANT_REMEDY);
+            return Optional.empty();
+        }
     }
 
     public Optional<List<Yaml>> requiredList(String key, String remedy) {

@@ -161,4 +161,11 @@ class ConditionLanguageTest {
         CelAbstractSyntaxTree checked = ENVIRONMENT.check(ENVIRONMENT.parse(text).getAst()).getAst();
         return ENVIRONMENT.expression(checked, checked.getExpr());
     }
+
+    @Test
+    void aListOfNamesMeansThoseWithinTheNamespace() {
+        var when = (Compiled.Ready) new ConditionLanguage().compile("container in ['raw'] && account in ['media']");
+
+        assertThat(when.predicate().inContainer("lab~media", "lab~raw")).isEqualTo(Predicate.always());
+    }
 }

@@ -34,6 +34,7 @@ import io.spillway.policy.bill.Simulation;
 import io.spillway.policy.bill.Terms;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Place;
+import io.spillway.tier.run.FolderFacts;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.ObjectFacts;
 
@@ -121,9 +122,13 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     }
 
     private Pages current(ContainerEntry container, Outlines part) {
+        var folders = new FolderFacts(candidates, container, policy);
         return simulation -> {
             List<Outline> page = part.next();
-            page.forEach(outline -> simulation.add(facts(container, outline), outline.target(), outline.stays()));
+            folders.prefetch(page.stream().map(Outline::key));
+            for (Outline outline : page) {
+                simulation.add(folders.addTo(facts(container, outline)), outline.target(), outline.stays());
+            }
             return page.isEmpty() ? OptionalInt.empty() : OptionalInt.of(page.size());
         };
     }
@@ -131,10 +136,11 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     /** Noncurrent versions and delete markers. */
     private Pages old(ContainerEntry container) {
         PlacedWalk walk = candidates.placed(container.ref());
+        var folders = new FolderFacts(candidates, container, policy);
         return simulation -> {
             Optional<List<Placed>> page = walk.next(PAGE);
             for (Placed old : page.orElse(List.of())) {
-                simulation.add(ObjectFacts.of(container, old.version()).withPlace(old.place()), old.version().target(),
+                simulation.add(folders.of(old.version()).withPlace(old.place()), old.version().target(),
                         old.version().stays());
             }
             return page.map(found -> OptionalInt.of(found.size())).orElseGet(OptionalInt::empty);
@@ -234,8 +240,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         Simulation simulation = new Simulation(policy, terms);
         for (Sample sample : samples) {
             double weight = (double) sample.objects() / sample.outlines().size() * all / covered;
+            var folders = new FolderFacts(candidates, sample.container(), policy);
             for (Outline outline : sample.outlines()) {
-                simulation.add(facts(sample.container(), outline), outline.target(), outline.stays(), weight);
+                simulation.add(folders.addTo(facts(sample.container(), outline)), outline.target(), outline.stays(),
+                        weight);
             }
         }
         return Optional.of(Simulation.bill(List.of(simulation)));
@@ -245,6 +253,7 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         Facts facts = new Facts(container.account().value(), container.name().value(), outline.key(), outline.size(),
                 outline.created(), outline.lastRead().orElse(null), outline.tags().pairs(), outline.lockedUntil(),
                 Place.CURRENT);
-        return ObjectFacts.withMetadata(facts, outline.metadata());
+        return ObjectFacts.withMetadata(outline.reads().isEmpty() ? facts : facts.withReads(outline.reads()),
+                outline.metadata());
     }
 }

@@ -40,9 +40,10 @@ import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.RuleNotices;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
+import io.spillway.tier.run.FolderFacts;
 import io.spillway.tier.run.GovernedContainers;
-import io.spillway.tier.run.ObjectFacts;
 import io.spillway.tier.run.PolicyGate;
+import io.spillway.tier.run.Retainer;
 
 /**
  * Compares the version of a policy that is in force with the one that would follow. Reads every object of the buckets that
@@ -146,12 +147,14 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         List<String> problems = new ArrayList<>();
         each(container -> {
             count.enter();
+            FolderFacts folders = folders(container);
             try {
                 Optional<ObjectKey> after = Optional.empty();
                 List<Candidate> page = page(container, after);
                 while (!page.isEmpty() && goesOn.getAsBoolean()) {
+                    folders.prefetch(page);
                     for (Candidate candidate : page) {
-                        count.add(container, ObjectFacts.of(container, candidate), candidate);
+                        count.add(container, folders.of(candidate), candidate);
                     }
                     looked.accept(count.objects);
                     page = page(container, Optional.of(page.getLast().generation().key()));
@@ -175,11 +178,12 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         if (Stream.of(from, to).flatMap(Optional::stream).noneMatch(version -> version.policy().judgesOld(true))) {
             return;
         }
+        FolderFacts folders = folders(container);
         PlacedWalk walk = candidates.placed(container.ref());
         Optional<List<Placed>> page = walk.next(OBJECTS);
         while (page.isPresent() && goesOn.getAsBoolean()) {
             for (Placed old : page.get()) {
-                count.add(container, ObjectFacts.of(container, old.version()).withPlace(old.place()), old.version());
+                count.add(container, folders.of(old.version()).withPlace(old.place()), old.version());
             }
             looked.accept(count.objects);
             page = walk.next(OBJECTS);
@@ -201,9 +205,11 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
             if (order < 0) {
                 return true;
             }
+            FolderFacts folders = folders(container);
             List<Candidate> page = page(container, order == 0 ? after : Optional.empty());
+            folders.prefetch(page);
             for (Candidate candidate : page) {
-                effect(container, ObjectFacts.of(container, candidate), candidate).ifPresent(effects::add);
+                effect(container, folders.of(candidate), candidate).ifPresent(effects::add);
             }
             if (!page.isEmpty()) {
                 found[0] = true;
@@ -223,6 +229,11 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     private void each(GovernedContainers.Visit visit) throws ObjectStoreException {
         GovernedContainers.each(candidates, container -> governs(from, container) || governs(to, container),
                 Optional.empty(), visit);
+    }
+
+    private FolderFacts folders(ContainerEntry container) {
+        return new FolderFacts(candidates, container,
+                Stream.concat(from.stream(), to.stream()).map(PolicyVersion::policy).toArray(Policy[]::new));
     }
 
     private static boolean governs(Optional<PolicyVersion> version, ContainerEntry container) {
@@ -249,7 +260,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         boolean holdEnds = before.filter(Action.Hold.class::isInstance).isPresent()
                 && then.filter(Action.Hold.class::isInstance).isEmpty();
         boolean moveEnds = facts.place().isCurrent() && open.isPresent()
-                && isGivenUp(container, candidate, open.get());
+                && isGivenUp(container, candidate, facts, open.get());
         return moves.isEmpty() && !holdEnds && !moveEnds
                 ? Optional.empty()
                 : Optional.of(new Effect(container.name(), candidate.generation().key(),
@@ -290,7 +301,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
                     .isPresent();
             case Action.Recall _ -> candidate.tieredTo().isPresent();
             case Action.Expire _ -> true;
-            case Action.Hold _,Action.Leave _ -> false;
+            case Action.Hold _,Action.Leave _,Action.Retain _ -> false;
         };
     }
 
@@ -305,10 +316,10 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     /** Whether a move that a rule of this policy has planned would not be committed any more. */
-    private boolean isGivenUp(ContainerEntry container, Candidate candidate, Intent open) {
+    private boolean isGivenUp(ContainerEntry container, Candidate candidate, Facts facts, Intent open) {
         return !(open.state() instanceof TransitionState.Committed)
                 && open.cause() instanceof Cause.ByRule cause && cause.policy().equals(name())
-                && PolicyGate.objection(to, container, candidate, open.movement(), cause, instant).isPresent();
+                && PolicyGate.objection(to, container, candidate, facts, open.movement(), cause, instant).isPresent();
     }
 
     private String name() {
@@ -352,6 +363,10 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
             long size = candidate.generation().length();
             if (governs(to, container)) {
                 notices.orElseThrow().add(facts, 1);
+                to.orElseThrow().policy().retention(facts, instant)
+                        .filter(lock -> Retainer.isDue(candidate, lock, instant))
+                        .ifPresent(lock -> rules.computeIfPresent(lock.rule(),
+                                (_, rule) -> new RuleEffect(rule.held(), rule.now().plus(size), rule.soon())));
             }
             boolean isCurrent = facts.place().isCurrent();
             all = all.plus(size);

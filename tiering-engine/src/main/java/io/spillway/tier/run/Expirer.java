@@ -22,6 +22,7 @@ import io.spillway.cluster.api.transition.Expiry.Result;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.transition.SiteCopies.Answer;
 import io.spillway.cluster.api.transition.SiteCopies.Copy;
+import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
@@ -77,6 +78,12 @@ public final class Expirer {
         this.time = time;
         this.braked = braked;
         this.policy = policy;
+    }
+
+    /** Sets the policy's locks in a bucket; empty if it has no rule that retains. */
+    Optional<Retainer> retainer(ContainerEntry container) {
+        return Optional.of(policy.policy()).filter(Policy::retains)
+                .map(rules -> new Retainer(expiry, rules, container, time, this::isInForce));
     }
 
     /** Whether the object is due now too, and not only at the instant of the run. */

@@ -7,7 +7,7 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.fact.Facts;
 
-/** The directory's candidate as the policy language knows it. */
+/** The directory's candidate as the policy language knows it. {@link FolderFacts} adds its folders. */
 public final class ObjectFacts {
     private ObjectFacts() {}
 
@@ -17,6 +17,7 @@ public final class ObjectFacts {
                 .withCreated(candidate.created()).withTags(candidate.tags().pairs())
                 .withLockedUntil(candidate.lockedUntil());
         facts = withMetadata(facts, candidate.metadata());
+        facts = candidate.reads().map(facts::withReads).orElse(facts);
         return candidate.lastRead().map(facts::withLastRead).orElse(facts);
     }
 

@@ -20,11 +20,13 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
+import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Place;
 import io.spillway.tier.move.CommitGate;
 import io.spillway.tier.target.Targets;
@@ -61,12 +63,13 @@ public final class PolicyGate implements CommitGate {
         Map<Cause.ByRule, Optional<PolicyVersion>> asked = new HashMap<>();
         Optional<PolicyVersion> holder = container.filter(_ -> intents.getFirst().cause() instanceof Cause.ByRequest)
                 .flatMap(entry -> versions.governing(entry.account().value(), entry.name().value()));
+        Map<Cause.ByRule, FolderFacts> folders = new HashMap<>();
         for (int i = 0; i < intents.size(); i++) {
             Intent intent = intents.get(i);
             if (intent.cause() instanceof Cause.ByRule rule) {
                 objection(container, intent, rule,
                         current.get(i).filter(found -> found.generation().equals(intent.generation())),
-                        asked.computeIfAbsent(rule, _ -> versions.newest(rule.policy())))
+                        asked.computeIfAbsent(rule, _ -> versions.newest(rule.policy())), folders)
                         .ifPresent(reason -> objections.put(intent, reason));
             } else if (container.isPresent() && (intent.cause().names(Cause.ByRequest.PROTECT)
                     || intent.cause().names(Cause.ByRequest.FIRST_COPY))) {
@@ -79,7 +82,7 @@ public final class PolicyGate implements CommitGate {
         return objections;
     }
 
-    /** Whether a hold keeps a version on the premises. */
+    /** Whether a hold keeps a version on the premises. Folders are unknown here: a project that is held while in use still gets its copies. */
     public static Predicate<Candidate> isHeld(PolicyVersion version, ContainerEntry container, Instant now) {
         return version.policy().rules().stream().noneMatch(Rule::isHold)
                 ? _ -> false
@@ -101,9 +104,14 @@ public final class PolicyGate implements CommitGate {
         Optional<ContainerEntry> container = candidates.container(moved.container());
         Optional<PolicyVersion> version = container.flatMap(entry -> asking(entry, moved.cause()));
         Optional<Candidate> candidate = version.isPresent() ? current(moved) : Optional.empty();
-        return candidate.flatMap(found -> stay(version.orElseThrow(), moved.cause() instanceof Cause.ByRule rule
-                ? verdict(version.get(), container.orElseThrow(), found, rule, clock.instant())
-                : Evaluator.evaluate(version.get(), ObjectFacts.of(container.orElseThrow(), found), clock.instant())));
+        if (candidate.isEmpty()) {
+            return Optional.empty();
+        }
+        Facts facts = new FolderFacts(candidates, container.orElseThrow(), version.orElseThrow().policy())
+                .of(candidate.get());
+        return stay(version.get(), moved.cause() instanceof Cause.ByRule rule
+                ? verdict(version.get(), facts, rule, clock.instant())
+                : Evaluator.evaluate(version.get(), facts, clock.instant()));
     }
 
     /** Whether {@link #stay} is worth asking for what moved as this did. Most policies have no rule that keeps anything. */
@@ -126,7 +134,7 @@ public final class PolicyGate implements CommitGate {
     private Optional<Stay> stay(PolicyVersion version, Verdict verdict) {
         String reason = "policy " + verdict.policy() + ", version " + verdict.version() + ", now says ";
         return verdict.action().flatMap(action -> switch (action) {
-            case Action.Tier _,Action.Store _,Action.Leave _,Action.Expire _ -> Optional.empty();
+            case Action.Tier _,Action.Store _,Action.Leave _,Action.Expire _,Action.Retain _ -> Optional.empty();
             case Action.Hold _ ->
                 Optional.of(new Stay(reason + action, Optional.empty(), versions.isFrozen(verdict.policy())));
             case Action.Recall _ -> Optional.of(new Stay(reason + action,
@@ -142,7 +150,7 @@ public final class PolicyGate implements CommitGate {
     }
 
     private static boolean mayKeep(Rule rule) {
-        return !(rule.then() instanceof Action.Tier || rule.then() instanceof Action.Store);
+        return !(rule.then() instanceof Action.Tier || rule.then() instanceof Action.Store || rule.retains());
     }
 
     /**
@@ -178,23 +186,26 @@ public final class PolicyGate implements CommitGate {
     }
 
     private Optional<String> objection(Optional<ContainerEntry> container, Intent intent, Cause.ByRule cause,
-            Optional<Candidate> candidate, Optional<PolicyVersion> newest) throws ObjectStoreException {
+            Optional<Candidate> candidate, Optional<PolicyVersion> newest, Map<Cause.ByRule, FolderFacts> folders)
+            throws ObjectStoreException {
         if (candidate.isEmpty()) {
             Optional<Candidate> former = candidates.exact(intent.container(), intent.generation().key(),
                     intent.generation().version());
             if (former.isPresent()) {
                 Optional<Candidate> renamed = current(intent);
                 if (renamed.isPresent()) {
-                    return objection(container, intent, cause, renamed, newest);
+                    return objection(container, intent, cause, renamed, newest, folders);
                 }
                 // What a rule has begun with a current version goes on after another has taken its place, unless it is held.
                 return held(container, former.get(), cause);
             }
         }
-        return container.isEmpty() || candidate.isEmpty()
-                ? Optional.of("the version is gone")
-                : objection(newest, container.get(), candidate.get(), intent.movement(), cause,
-                        clock.instant());
+        if (container.isEmpty() || candidate.isEmpty()) {
+            return Optional.of("the version is gone");
+        }
+        Facts facts = folders.computeIfAbsent(cause, _ -> new FolderFacts(candidates, container.get(),
+                newest.stream().map(PolicyVersion::policy).toArray(Policy[]::new))).of(candidate.get());
+        return objection(newest, container.get(), candidate.get(), facts, intent.movement(), cause, clock.instant());
     }
 
     /**
@@ -203,7 +214,7 @@ public final class PolicyGate implements CommitGate {
      * @param version of the rule's policy that is in force, or would be after a change that is planned
      */
     public static Optional<String> objection(Optional<PolicyVersion> version, ContainerEntry container,
-            Candidate candidate, Movement movement, Cause.ByRule cause, Instant now) {
+            Candidate candidate, Facts facts, Movement movement, Cause.ByRule cause, Instant now) {
         if (version.isEmpty()) {
             return Optional.of("policy " + cause.policy() + " is no longer in force");
         }
@@ -216,7 +227,7 @@ public final class PolicyGate implements CommitGate {
             return Optional.of(IntentCounts.STAYS + "; it stays here "
                     + (stays.get().equals(Transitions.FOREVER) ? "for good" : "until " + stays.get()));
         }
-        Verdict verdict = verdict(version.get(), container, candidate, cause, now);
+        Verdict verdict = verdict(version.get(), facts, cause, now);
         return verdict.action().equals(Optional.of(action(movement)))
                 ? Optional.empty()
                 : Optional.of("policy " + cause.policy() + ", version " + version.get().number() + ", now says "
@@ -230,7 +241,9 @@ public final class PolicyGate implements CommitGate {
                 ? candidates.place(container.get().ref(), former.generation().key(), former.generation().version())
                 : Optional.empty();
         return version.isPresent() && place.isPresent() && Evaluator.atCommit(version.get(),
-                ObjectFacts.of(container.orElseThrow(), former).withPlace(place.get()), clock.instant(),
+                new FolderFacts(candidates, container.orElseThrow(), version.get().policy()).of(former)
+                        .withPlace(place.get()),
+                clock.instant(),
                 cause.instant())
                 .action().filter(Action.Hold.class::isInstance).isPresent()
                         ? Optional.of("policy " + cause.policy() + " now holds this version")
@@ -248,11 +261,11 @@ public final class PolicyGate implements CommitGate {
                         .filter(candidate -> candidate.generation().equals(version.get()));
     }
 
-    private static Verdict verdict(PolicyVersion version, ContainerEntry container, Candidate candidate,
+    private static Verdict verdict(PolicyVersion version, Facts facts,
             Cause.ByRule cause, Instant now) {
         // A move that makes room is finished, though there may be room again by now.
         PolicyVersion asked = new PolicyVersion(version.policy().pressed(Set.of(cause.rule())), version.number());
-        return Evaluator.atCommit(asked, ObjectFacts.of(container, candidate), now, cause.instant());
+        return Evaluator.atCommit(asked, facts, now, cause.instant());
     }
 
     private static Action action(Movement movement) {

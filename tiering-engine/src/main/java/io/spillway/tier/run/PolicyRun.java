@@ -74,6 +74,7 @@ public final class PolicyRun {
     private final Map<String, Boolean> emptied = new HashMap<>();
     /** Whether something of the container at hand was not looked at or not planned, so that the next run has to. */
     private boolean owing;
+    private Optional<Retainer> retainer = Optional.empty();
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
             Spending.Allowance allowance, Expirer expirer, RunCourse course) {
@@ -133,12 +134,17 @@ public final class PolicyRun {
             owing = false;
             stored.enter();
             expirer.enter();
+            retainer = expirer.retainer(container);
+            var folders = new FolderFacts(candidates, container, request.policy().policy());
             // First, so that what expires now is not judged once more as an old version.
             if (request.policy().policy().judgesOld(since.isEmpty())) {
-                lookAtOld(container);
+                lookAtOld(container, folders);
             }
-            long looked = look(container, since);
+            long looked = look(container, folders, since);
             problems.addAll(expirer.leave(container));
+            List<Problem> unlocked = retainer.map(Retainer::problems).orElse(List.of());
+            problems.addAll(unlocked);
+            owing |= !unlocked.isEmpty();
             if (since.isPresent()) {
                 passed += Math.max(0, standing.objects() - looked);
             }
@@ -155,7 +161,7 @@ public final class PolicyRun {
 
     /** Whether what changed since is enough to look at. */
     private boolean isGood(Review review) {
-        return request.reach() == RunRequest.Reach.CHANGED && !request.policy().policy().asksForLocks()
+        return request.reach() == RunRequest.Reach.CHANGED && !request.policy().policy().needsFullScans()
                 && review.policy().equals(request.policy().policy().name())
                 && review.version() == request.policy().number()
                 && Duration.between(review.whole(), request.instant()).abs().compareTo(WHOLE_EVERY) < 0;
@@ -166,18 +172,19 @@ public final class PolicyRun {
     }
 
     /** Plans what is due, and answers how many objects it has looked at. */
-    private long look(ContainerEntry container, Optional<Review> since)
+    private long look(ContainerEntry container, FolderFacts folders, Optional<Review> since)
             throws ObjectStoreException {
-        Walk walk = walk(container, since);
+        Walk walk = walk(container, folders, since);
         long looked = 0;
         Optional<List<Candidate>> page = walk.next(OBJECTS);
         while (page.isPresent() && course.goesOn()) {
             looked += page.get().size();
             found.clear();
             emptied.clear();
+            folders.prefetch(page.get());
             List<Wanted> wanted = new ArrayList<>();
             for (Candidate candidate : page.get()) {
-                object(ObjectFacts.of(container, candidate), candidate).ifPresent(wanted::add);
+                object(folders.of(candidate), candidate).ifPresent(wanted::add);
             }
             carryOut(container, wanted);
             page = walk.next(OBJECTS);
@@ -187,14 +194,15 @@ public final class PolicyRun {
     }
 
     /** The versions that are not current, all of them each time: no index tells which of them have come of age. */
-    private void lookAtOld(ContainerEntry container) throws ObjectStoreException {
+    private void lookAtOld(ContainerEntry container, FolderFacts folders) throws ObjectStoreException {
         PlacedWalk walk = candidates.placed(container.ref());
         Optional<List<Placed>> page = walk.next(OBJECTS);
         while (page.isPresent() && course.goesOn()) {
             List<Wanted> wanted = new ArrayList<>();
+            folders.prefetch(page.get().stream().map(Placed::version).toList());
             for (Placed old : page.get()) {
                 objects++;
-                object(ObjectFacts.of(container, old.version()).withPlace(old.place()), old.version())
+                object(folders.of(old.version()).withPlace(old.place()), old.version())
                         .ifPresent(wanted::add);
             }
             carryOut(container, wanted);
@@ -204,6 +212,9 @@ public final class PolicyRun {
     }
 
     private void carryOut(ContainerEntry container, List<Wanted> wanted) throws ObjectStoreException {
+        if (retainer.isPresent()) {
+            retainer.get().carryOut();
+        }
         move(container, wanted);
         List<Wanted> left = new ArrayList<>();
         owing |= !expirer.expire(container, course::goesOn, new Expirer.Told() {
@@ -249,11 +260,12 @@ public final class PolicyRun {
         }
     }
 
-    private Walk walk(ContainerEntry container, Optional<Review> since) {
+    private Walk walk(ContainerEntry container, FolderFacts folders, Optional<Review> since)
+            throws ObjectStoreException {
         Policy policy = request.policy().policy();
         String account = container.account().value();
         String name = container.name().value();
-        Predicate condition = policy.candidates(account, name).candidates();
+        Predicate condition = folders.candidates(policy, request.instant());
         return since.map(review -> candidates.changed(container.ref(),
                 new Changed(condition, policy.timed(account, name), review, request.instant())))
                 .orElseGet(() -> everything(container, new CandidateFilter.Matching(condition, request.instant())));
@@ -284,6 +296,7 @@ public final class PolicyRun {
 
     /** Counts the object, and answers what is to be planned for it. */
     private Optional<Wanted> object(Facts facts, Candidate candidate) {
+        retainer.ifPresent(locks -> locks.add(candidate, facts, this::tally));
         Verdict verdict = Evaluator.evaluate(request.policy(), facts, request.instant());
         if (isLeftAlone(verdict, facts)) {
             return Optional.empty();
@@ -336,7 +349,7 @@ public final class PolicyRun {
             return Optional.empty();
         }
         Optional<Movement> movement = switch (verdict.then()) {
-            case Action.Hold _,Action.Leave _,Action.Expire _,Action.Store _ -> Optional.empty();
+            case Action.Hold _,Action.Leave _,Action.Expire _,Action.Store _,Action.Retain _ -> Optional.empty();
             case Action.Tier tier -> tier(candidate, tier, makesRoom(verdict.rule()));
             case Action.Recall _ -> candidate.tieredTo().map(Movement.Recall::new);
         };

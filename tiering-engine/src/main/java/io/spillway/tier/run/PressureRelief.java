@@ -214,13 +214,14 @@ public final class PressureRelief {
             throws ObjectStoreException {
         var filter = new CandidateFilter.Matching(pressed.policy().policy()
                 .candidates(container.account().value(), container.name().value()).candidates(), pressed.instant());
+        var folders = new FolderFacts(candidates, container, pressed.policy().policy());
         Optional<ObjectKey> after = Optional.empty();
         List<Candidate> page = candidates.page(container.ref(), filter, after, OBJECTS);
         while (!page.isEmpty()) {
             for (Candidate candidate : page) {
                 boolean movable = candidate.tieredTo().isEmpty() && !candidate.intended()
                         && candidate.stays().filter(pressed.instant()::isBefore).isEmpty();
-                Facts facts = ObjectFacts.of(container, candidate);
+                Facts facts = folders.of(candidate);
                 if (movable && Evaluator.evaluate(pressed.policy(), facts,
                         pressed.instant()) instanceof Verdict.Apply apply && chosen.containsKey(apply.rule())) {
                     chosen.get(apply.rule()).add(facts.start(ElapsedFact.IDLE).orElseThrow(),

@@ -15,6 +15,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.tier.journal.IntentJournal;
@@ -62,9 +63,13 @@ public record RequestedMoves(Candidates candidates, Transitions transitions, Int
                         candidate.tieredTo()));
     }
 
-    private boolean isKeptLocal(ContainerEntry container, Candidate candidate, Instant now) {
-        return policies.governing(container.account().value(), container.name().value())
-                .flatMap(policy -> Evaluator.evaluate(policy, ObjectFacts.of(container, candidate), now).action())
+    private boolean isKeptLocal(ContainerEntry container, Candidate candidate, Instant now)
+            throws ObjectStoreException {
+        Optional<PolicyVersion> policy = policies.governing(container.account().value(), container.name().value());
+        return policy.isPresent() && Evaluator
+                .evaluate(policy.get(), new FolderFacts(candidates, container, policy.get().policy()).of(candidate),
+                        now)
+                .action()
                 .filter(action -> action instanceof Action.Hold || action instanceof Action.Recall).isPresent();
     }
 }

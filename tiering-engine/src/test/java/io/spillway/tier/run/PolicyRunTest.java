@@ -29,6 +29,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Folder;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.node.TestNode;
@@ -83,6 +84,22 @@ class PolicyRunTest {
         @Override
         public List<ContainerEntry> withLifecycle() {
             return directory.withLifecycle();
+        }
+
+        @Override
+        public List<Folder> folders(ContainerRef container, List<String> prefixes) throws ObjectStoreException {
+            return directory.folders(container, prefixes);
+        }
+
+        @Override
+        public List<String> folderPrefixes(ContainerRef container, int depth, Optional<String> after)
+                throws ObjectStoreException {
+            return directory.folderPrefixes(container, depth, after);
+        }
+
+        @Override
+        public boolean hasObjectLock(ContainerRef container) throws ObjectStoreException {
+            return directory.hasObjectLock(container);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.spillway.tiering.policy;
 
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,6 +54,7 @@ public final class PolicyRegistry implements PolicyVersions {
     private final BucketLifecycles lifecycles;
     private final RegistryDirectory directory;
     private final PolicyCompiler compiler;
+    private final RuleLimits limits;
     /** The newest version of each policy that was asked for: as many as there are policies. */
     private final Map<String, PolicyVersion> compiled = new ConcurrentHashMap<>();
     private final Map<String, String> frozen = new ConcurrentHashMap<>();
@@ -63,7 +65,8 @@ public final class PolicyRegistry implements PolicyVersions {
      */
     public PolicyRegistry(PolicyRecords records, TargetRecords targets, PriceCatalog prices,
             Map<String, String> storageClasses, Function<NamespaceName, Set<String>> storagePolicies,
-            RegistryDirectory directory, Candidates candidates, Clock clock) {
+            RegistryDirectory directory, Candidates candidates, Duration longestRetention, Clock clock) {
+        this.limits = new RuleLimits(directory, candidates, longestRetention);
         this.directory = directory;
         this.lifecycles = new BucketLifecycles(directory, candidates, this, records, clock);
         this.storageClasses = Map.copyOf(storageClasses);
@@ -76,6 +79,10 @@ public final class PolicyRegistry implements PolicyVersions {
     /** What S3 clients have set for their buckets, beside these policies. */
     public BucketLifecycles lifecycles() {
         return lifecycles;
+    }
+
+    public RuleLimits limits() {
+        return limits;
     }
 
     /** How many policies there are. */
@@ -163,7 +170,8 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** Why a policy whose text is in order cannot be put in force here now, and what to do. */
     public Optional<String> obstacle(Policy policy) {
-        return overlap(policy).or(() -> strangeSite(policy)).or(() -> unprotectable(policy));
+        return overlap(policy).or(() -> strangeSite(policy)).or(() -> unprotectable(policy))
+                .or(() -> limits.obstacle(policy));
     }
 
     private Optional<String> unprotectable(Policy policy) {

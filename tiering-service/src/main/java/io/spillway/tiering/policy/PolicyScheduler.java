@@ -187,6 +187,11 @@ public final class PolicyScheduler implements AutoCloseable {
                     "policy " + policy.name() + " deletes or replicates, so it does not run from a file."
                             + " Put it in force with \"spillway policy apply FILE\", then run it by its name");
         }
+        if (policy.retains()
+                || policies.newest(policy.name()).filter(former -> former.policy().retains()).isPresent()) {
+            throw new TierException("policy " + policy.name() + " locks objects, so it does not run from a file."
+                    + " Put it in force with \"spillway policy apply FILE\", then run it by its name");
+        }
         if (policy.protect().isOn()
                 || HistoryCuts.of(policies.inForce(), policy.name(), Optional.of(policy)).isPresent()
                 || policies.newest(policy.name()).filter(former -> former.policy().protect().isOn()).isPresent()) {

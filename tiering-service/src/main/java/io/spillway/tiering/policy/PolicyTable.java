@@ -60,7 +60,7 @@ public record PolicyTable(PolicyRegistry policies, PolicyRecords records, SiteDi
         return policies.isPaused(id)
                 || policies.newest(id).filter(version -> version.policy().protect().history().isPositive()).isPresent()
                 || policies.newest(id).stream().flatMap(version -> version.policy().rules().stream())
-                        .anyMatch(rule -> rule.then() instanceof Rule.Action.Hold);
+                        .anyMatch(rule -> rule.then() instanceof Rule.Action.Hold || rule.retains());
     }
 
     @Override

@@ -52,8 +52,8 @@ import io.spillway.policy.price.Money;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.plan.PolicyPlan;
+import io.spillway.tier.run.FolderFacts;
 import io.spillway.tier.run.GovernedContainers;
-import io.spillway.tier.run.ObjectFacts;
 import io.spillway.tier.run.Spending.Waits;
 import io.spillway.tiering.policy.BucketLifecycles;
 import io.spillway.tiering.policy.PolicyRegistry;
@@ -170,16 +170,26 @@ public final class ObjectHistory {
         }
         List<Candidate> shown = found.subList(0, Math.min(limit, found.size()));
         return new Listing(
-                shown.stream().map(object -> listed(container, policy, object, now)).toList(),
+                listed(container, policy, shown, now),
                 found.size() > limit ? Optional.of(shown.getLast().generation().key()) : Optional.empty());
     }
 
-    private static Listed listed(ContainerEntry container, Optional<PolicyVersion> policy, Candidate object,
-            Instant now) {
-        return new Listed(object,
-                policy.flatMap(
-                        version -> PolicyPlan.next(version.policy(), ObjectFacts.of(container, object), object, now))
-                        .filter(due -> !isThere(object, due.then())));
+    private List<Listed> listed(ContainerEntry container, Optional<PolicyVersion> policy, List<Candidate> page,
+            Instant now) throws ObjectStoreException {
+        FolderFacts folders = folders(container, policy);
+        List<Listed> listed = new ArrayList<>();
+        for (Candidate object : page) {
+            Facts facts = folders.of(object);
+            listed.add(
+                    new Listed(object, policy.flatMap(version -> PolicyPlan.next(version.policy(), facts, object, now))
+                            .filter(due -> !isThere(object, due.then()))));
+        }
+        return listed;
+    }
+
+    private FolderFacts folders(ContainerEntry container, Optional<PolicyVersion> policy) {
+        return new FolderFacts(candidates, container,
+                policy.stream().map(PolicyVersion::policy).toArray(Policy[]::new));
     }
 
     public BucketIndex index(ContainerName bucket) throws ObjectStoreException {
@@ -217,8 +227,8 @@ public final class ObjectHistory {
     public Optional<Listed> locate(BucketIndex index, ObjectKey key) throws ObjectStoreException {
         var container = new ContainerEntry(index.bucket().ref(), index.bucket().account(), index.bucket().name());
         Optional<PolicyVersion> policy = policies.governing(container.account().value(), container.name().value());
-        return candidates.current(container.ref(), key)
-                .map(object -> listed(container, policy, object, clock.instant()));
+        return listed(container, policy, candidates.current(container.ref(), key).stream().toList(), clock.instant())
+                .stream().findFirst();
     }
 
     /** @param version the current one if it is empty */
@@ -238,8 +248,8 @@ public final class ObjectHistory {
                     Optional.empty(),
                     deletion, expired, keeper(ref, key, expired, deletion.flatMap(Deletion::behind)));
         }
-        Facts facts = ObjectFacts.of(container.get(), candidate.get()).withPlace(place.get());
         Optional<PolicyVersion> governing = policies.governing(container.get().account().value(), bucket.value());
+        Facts facts = folders(container.get(), governing).of(candidate.get()).withPlace(place.get());
         Optional<Intent> latest = transitions.latest(ref, candidate.get().generation());
         return new Story(latest,
                 objects.holding(ref, candidate.get().generation().version())
@@ -415,7 +425,7 @@ public final class ObjectHistory {
                     .filter(has -> has.value().equals(storagePolicy)).isPresent();
             case Action.Recall _ -> candidate.target().isEmpty();
             case Action.Expire _ -> false;
-            case Action.Hold _,Action.Leave _ -> true;
+            case Action.Hold _,Action.Leave _,Action.Retain _ -> true;
         };
     }
 }

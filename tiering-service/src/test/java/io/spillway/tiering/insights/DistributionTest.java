@@ -18,6 +18,7 @@ import io.spillway.policy.predicate.MemoryEvaluation;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 class DistributionTest {
 
     private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
@@ -55,7 +56,7 @@ class DistributionTest {
         Distribution distribution = new Distribution(NOW);
         for (boolean local : List.of(true, false)) {
             distribution.add("media", new Outline("a", local ? 1 : 2, NOW, Optional.empty(), Optional.of("cold"), local,
-                    Optional.empty(), Tags.NONE, Instant.MIN, Map.of()));
+                    Optional.empty(), Tags.NONE, Instant.MIN, Map.of(), List.of()));
         }
         assertThat(distribution.histograms().getFirst().bars().getFirst().places())
                 .isEqualTo(Map.of("", new Histogram.Amount(1, 1), "cold", new Histogram.Amount(1, 2)));
@@ -81,6 +82,6 @@ class DistributionTest {
     private static Outline object(String key, long size, long halfDays) {
         return new Outline(key, size, NOW.minus(Duration.ofHours(12 * halfDays)),
                 Optional.of(NOW.minus(Duration.ofHours(halfDays))).filter(_ -> halfDays % 2 == 0), Optional.empty(),
-                true, Optional.empty(), Tags.NONE, Instant.MIN, Map.of());
+                true, Optional.empty(), Tags.NONE, Instant.MIN, Map.of(), List.of());
     }
 }

@@ -14,7 +14,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.TransitionState.Planned;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
-import io.spillway.cluster.directory.TieringCommand.NoteReads;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.MetachunkTable.Extent;
@@ -81,7 +81,8 @@ public final class BulkCommit {
         switch (operation.command()) {
             case CommitObject commit -> commit(database, header, commit);
             case PlanIntents plans -> plan(new Transaction(database, header, header.time), plans);
-            case NoteReads reads -> VersionTable.noteReads(new Transaction(database, header, header.time), reads);
+            case TieringCommand.CountReads reads ->
+                ReadTable.count(new Transaction(database, header, header.time), reads);
             default -> throw new IllegalArgumentException("not to be written in bulk: " + operation);
         }
     }

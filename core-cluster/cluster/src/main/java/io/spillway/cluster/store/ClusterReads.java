@@ -95,7 +95,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
             Optional<StoredContent> content = StoredContent.open(node, container.ref(),
                     ref.version().isEmpty() ? current(directory, container, stat) : stat);
             if (content.isPresent()) {
-                readNotes.note(context, container.ref(), version);
+                readNotes.note(context, container.ref(), version, content.get());
                 return new Opened(container.account(), content.get().through(tiered, context.principal()));
             }
         }

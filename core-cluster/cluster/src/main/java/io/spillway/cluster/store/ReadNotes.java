@@ -4,72 +4,101 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.TieringCommand.ReadCount;
+import io.spillway.cluster.directory.TieringCommand.ReadNote;
 
 /**
- * When objects were last read, in steps of a day: noted in memory by reads, written to the directory in batches. A
+ * When objects were last read, in steps of a day, and how often: noted in memory by reads, written to the directory in batches. A
  * crash loses what was not written yet, and a full memory takes no more until it is; neither harms more than a policy's
- * idea of what is cold. Reads by the appliance itself do not count, else moving an object would warm it.
+ * idea of what is cold. Reads by scanners do not count, nor do the appliance's own, else moving an object would warm it.
  */
 public final class ReadNotes {
     private static final Duration STEP = Duration.ofDays(1);
+    /** Versions between two flushes. Last reads have room of their own, so that counts never crowd them out. */
     private static final int MOST_KEPT = 10_000;
     /** So many notes fit a log entry whatever the keys. */
     private static final int BATCH = 100;
 
     private final InstantSource clock;
-    private final Map<ContainerRef, Map<String, TieringCommand.ReadNote>> kept = new HashMap<>();
-    private int count;
+    private final ScannerKeys scanners;
+    private final Map<Version, ReadNote> lastReads = new ConcurrentHashMap<>();
+    private final Map<Version, ReadCount> counts = new ConcurrentHashMap<>();
+    private final LongAdder uncounted = new LongAdder();
 
-    public ReadNotes(InstantSource clock) {
+    private record Version(ContainerRef container, VersionId id) {}
+
+    public ReadNotes(InstantSource clock, ScannerKeys scanners) {
         this.clock = clock;
+        this.scanners = scanners;
     }
 
-    void note(RequestContext context, ContainerRef container, ObjectVersion version) {
-        switch (context.principal()) {
-            case Principal.SystemPrincipal _ -> {
-                // Not an access.
-            }
-            case Principal.AccountPrincipal _ -> noteAccess(container, version);
-        }
+    public ScannerKeys scanners() {
+        return scanners;
     }
 
-    private void noteAccess(ContainerRef container, ObjectVersion version) {
-        Instant now = clock.instant();
-        if (version.lastRead().isPresent() && Duration.between(version.lastRead().get(), now).compareTo(STEP) < 0) {
+    /** Requests since the start that were not counted, because too many different versions were read between two flushes. */
+    public long uncounted() {
+        return uncounted.sum();
+    }
+
+    void note(RequestContext context, ContainerRef container, ObjectVersion version, StoredContent content) {
+        if (!(context.principal() instanceof Principal.AccountPrincipal client)
+                || scanners.contains(client.accessKeyId())) {
             return;
         }
-        synchronized (kept) {
-            if (count < MOST_KEPT && kept.computeIfAbsent(container, _ -> new HashMap<>()).putIfAbsent(
-                    version.version().value(),
-                    new TieringCommand.ReadNote(version.key(), version.version(), now)) == null) {
-                count++;
-            }
+        Instant now = clock.instant();
+        Version read = new Version(container, version.version());
+        if (version.lastRead().filter(now.minus(STEP)::isBefore).isEmpty() && lastReads.size() < MOST_KEPT) {
+            lastReads.putIfAbsent(read, new ReadNote(version.key(), version.version(), now));
+        }
+        content.onFirstRead(
+                offset -> count(read, new ReadCount(version.key(), version.version(), now, offset == 0 ? 1 : 0)));
+    }
+
+    private void count(Version version, ReadCount read) {
+        if (counts.size() < MOST_KEPT || counts.containsKey(version)) {
+            counts.merge(version, read, (before, next) -> new ReadCount(next.key(), next.version(), next.at(),
+                    before.starts() + next.starts()));
+        } else {
+            uncounted.increment();
         }
     }
 
-    /** Writes what has been noted; what the directory does not take is forgotten and noted at the next read. */
-    public void flush(Directory directory) {
-        Map<ContainerRef, Map<String, TieringCommand.ReadNote>> taken;
-        synchronized (kept) {
-            taken = new HashMap<>(kept);
-            kept.clear();
-            count = 0;
-        }
-        taken.forEach((container, notes) -> {
-            List<TieringCommand.ReadNote> all = new ArrayList<>(notes.values());
+    /** Writes what has been noted; what the directory does not take is forgotten. */
+    public synchronized void flush(Directory directory) {
+        drain(lastReads, (container, notes) -> directory.propose(new TieringCommand.NoteReads(container, notes)));
+        drain(counts, (container, notes) -> {
+            if (directory.levels().current().isAtLeast(FormatLevel.V25)) {
+                directory.propose(new TieringCommand.CountReads(container, notes));
+            }
+        });
+    }
+
+    private static <T> void drain(Map<Version, T> notes, BiConsumer<ContainerRef, List<T>> write) {
+        Map<ContainerRef, List<T>> taken = new HashMap<>();
+        // In the order of their ids, a batch changes few pages.
+        notes.keySet().stream().sorted(Comparator.comparing(version -> version.id().value())).toList()
+                .forEach(version -> taken.computeIfAbsent(version.container(), _ -> new ArrayList<>())
+                        .add(notes.remove(version)));
+        taken.forEach((container, all) -> {
             for (int at = 0; at < all.size(); at += BATCH) {
-                directory.propose(new TieringCommand.NoteReads(container,
-                        all.subList(at, Math.min(all.size(), at + BATCH))));
+                write.accept(container, all.subList(at, Math.min(all.size(), at + BATCH)));
             }
         });
     }

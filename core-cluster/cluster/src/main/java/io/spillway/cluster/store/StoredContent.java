@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
@@ -51,6 +52,7 @@ final class StoredContent implements ObjectContent {
     private BiFunction<RemoteCopy, Long, Optional<TieredRead>> tieredReads = (_, _) -> Optional.empty();
     private BooleanSupplier isCached = () -> false;
     private Optional<TieredRead> tiered = Optional.empty();
+    private @Nullable LongConsumer firstRead;
 
     private StoredContent(LocalNode node, ContainerRef container, ObjectStat stat) {
         this.node = node;
@@ -85,6 +87,11 @@ final class StoredContent implements ObjectContent {
         tieredReads = (copy, until) -> reads.open(principal, object, copy, until,
                 at -> new MetachunkReader(node, at));
         return this;
+    }
+
+    /** Tells the offset at which reading begins, if it ever does. */
+    void onFirstRead(LongConsumer listener) {
+        firstRead = listener;
     }
 
     @Override
@@ -196,6 +203,10 @@ final class StoredContent implements ObjectContent {
 
     /** The metachunk that holds the next byte. */
     private Metachunk seek() throws ObjectStoreException {
+        if (firstRead != null) {
+            firstRead.accept(position);
+            firstRead = null;
+        }
         Metachunk at = metachunk;
         while (at == null || position >= end(at)) {
             leave();

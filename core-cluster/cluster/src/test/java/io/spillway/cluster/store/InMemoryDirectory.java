@@ -159,7 +159,7 @@ final class InMemoryDirectory implements Directory {
                 yield new Outcome.Deleted(Optional.of(current.row().version()), false);
             }
             case ObjectCommand.ReplaceAttributes replace -> replace(in, replace);
-            case TieringCommand.NoteReads _ -> new Outcome.Done();
+            case TieringCommand.NoteReads _,TieringCommand.CountReads _ -> new Outcome.Done();
             case ObjectCommand.BeginUpload begin -> {
                 in.uploads.put(begin.upload(),
                         new UploadEntry(begin.upload(), begin.head(), now(), Optional.empty()));

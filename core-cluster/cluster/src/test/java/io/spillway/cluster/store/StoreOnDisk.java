@@ -18,6 +18,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.chunk.BlockBuffers;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
@@ -74,7 +75,9 @@ final class StoreOnDisk implements AutoCloseable {
         store = new ClusterObjectStore(
                 new LocalNode(settings, directory, conscience, new OpenReads(), remote, () -> inlineRoom, threads,
                         clock, new SecureRandom()),
-                authoriser, new ReadNotes(clock), new ObjectEncryption(directory, EncryptionSettings.NONE));
+                authoriser,
+                new ReadNotes(clock, new ScannerKeys(new KeptTexts.InMemoryTexts(), directory.levels(), Object::new)),
+                new ObjectEncryption(directory, EncryptionSettings.NONE));
     }
 
     ClusterObjectStore store() {

@@ -167,11 +167,12 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
          * @param origin the key that it was written with, if it was ever renamed
          * @param stays until when an operator has exempted it from rules
          * @param lastRead from which rules count its idle time
+         * @param reads the counted ones, latest first
          */
         record Version(ObjectHead head, VersionId version, boolean named, long stamp, Instant created,
                 Instant modified, String digest, int metachunks, Optional<Metachunk> body,
                 Optional<Pointer> pointer, Optional<ObjectKey> origin, Optional<Instant> stays,
-                Optional<Instant> lastRead) implements Item {
+                Optional<Instant> lastRead, Optional<List<Instant>> reads) implements Item {
             @Override
             public ObjectKey key() {
                 return head.key();

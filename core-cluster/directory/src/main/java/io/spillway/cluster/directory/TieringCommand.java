@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
@@ -34,6 +35,33 @@ public sealed interface TieringCommand extends ContainerCommand {
     }
 
     record ReadNote(ObjectKey key, VersionId version, Instant at) {}
+
+    /** Adds to the read counts of versions; one that is gone changes nothing. */
+    record CountReads(ContainerRef container, List<ReadCount> reads) implements TieringCommand {
+        public CountReads {
+            reads = List.copyOf(reads);
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V25;
+        }
+    }
+
+    /** @param starts requests that began at the first byte; 0 if there were only other ranges */
+    record ReadCount(ObjectKey key, VersionId version, Instant at, int starts) {}
+
+    /** Does what {@link Expiry#retain} says. Answers {@link Outcome.Moved}. */
+    record RetainVersions(ContainerRef container, List<Expiry.Retaining> versions) implements TieringCommand {
+        public RetainVersions {
+            versions = List.copyOf(versions);
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V25;
+        }
+    }
 
     /** Notes until when rules leave versions here; those that are gone change nothing. */
     record Stay(ContainerRef container, List<Generation> versions, Instant until) implements TieringCommand {

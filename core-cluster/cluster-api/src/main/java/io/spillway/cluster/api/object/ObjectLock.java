@@ -21,7 +21,12 @@ public record ObjectLock(Optional<Retention> retention, Optional<LegalHold> hold
     }
 
     /** @param until in whole milliseconds */
-    public record Retention(Mode mode, Instant until) {}
+    public record Retention(Mode mode, Instant until) {
+        /** Whether it lasts at least as long as the other, and is at least as strict. */
+        public boolean covers(Retention other) {
+            return !until.isBefore(other.until) && (mode == Mode.COMPLIANCE || other.mode == Mode.GOVERNANCE);
+        }
+    }
 
     public enum Mode {
         /** May be shortened or ended by who has the right to, and says so. */

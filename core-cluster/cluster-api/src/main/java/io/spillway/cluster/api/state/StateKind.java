@@ -26,8 +26,8 @@ import static io.spillway.cluster.api.state.StatePlace.Writer.LEADER;
 public enum StateKind {
     // spotless:off
     // Buckets.
-    OBJECTS("object metadata, locks, exemptions and last reads",
-            bucket("version", "former", "attributes", "metachunk", "write", "renamed", "file_time", "pack", "proof"),
+    OBJECTS("object metadata, locks, exemptions and reads",
+            bucket("version", "former", "attributes", "metachunk", "write", "renamed", "file_time", "heat", "pack", "proof"),
             Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
     INLINE_DATA("data of inline objects",
             bucket("body"), Secrecy.PLAIN, Restore.UNLESS_HELD, Site.WITH_BUCKET),
@@ -63,6 +63,8 @@ public enum StateKind {
             settings(NAME, ANY_NODE, "iam/document/"), Secrecy.SEALED, Restore.RESTORED, Site.MIRRORED),
     ACCESS_KEYS("access keys",
             tables(NAME, "access_key"), Secrecy.SEALED, Restore.RESTORED, Site.MIRRORED),
+    SCANNER_KEYS("scanner marks of access keys",
+            settings(NAME, ANY_NODE, "scanner/"), Secrecy.PLAIN, Restore.RESTORED, Site.COPIED),
     ADMIN_KEYS("admin keys",
             settings(APPLIANCE, LEADER, "admin-key/"), Secrecy.SEALED, Restore.RESTORED, Site.COPIED),
     TARGETS("targets",

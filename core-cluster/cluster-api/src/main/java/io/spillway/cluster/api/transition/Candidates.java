@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -18,6 +19,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Folder;
 import io.spillway.policy.predicate.Predicate;
 
 /**
@@ -43,8 +45,17 @@ public interface Candidates {
      */
     List<Outlines> outlines(ContainerRef container) throws ObjectStoreException;
 
-    /** As {@link #outlines}, with each version's metadata, which takes several times as long to read. */
+    /** As {@link #outlines}, with each version's metadata and reads, which take several times as long to read. */
     List<Outlines> outlinesWithMetadata(ContainerRef container) throws ObjectStoreException;
+
+    /**
+     * Adds up the current versions under each prefix, and leaves out prefixes that have none. The sums of a folder with thousands of
+     * objects may be up to a minute old.
+     */
+    List<Folder> folders(ContainerRef container, List<String> prefixes) throws ObjectStoreException;
+
+    /** The prefixes of the next folders at a depth, behind the folder {@code after}, in key order. Only an empty page is the end. */
+    List<String> folderPrefixes(ContainerRef container, int depth, Optional<String> after) throws ObjectStoreException;
 
     /** What the container holds now, and how far a policy has looked at it. */
     Standing standing(ContainerRef container) throws ObjectStoreException;
@@ -54,6 +65,9 @@ public interface Candidates {
 
     /** Whether any container has one; this is asked all the time. */
     boolean anyLifecycle();
+
+    /** Whether rules can lock its versions. */
+    boolean hasObjectLock(ContainerRef container) throws ObjectStoreException;
 
     /** The container's own lifecycle configuration, by which objects move and expire beside its policy. */
     Optional<StoredLifecycle> lifecycle(ContainerRef container) throws ObjectStoreException;
@@ -162,10 +176,17 @@ public interface Candidates {
      * @param lockedUntil as {@link ObjectLock#until}
      * @param storagePolicy by which its local bytes are kept; empty for a delete marker
     * @param metadata the user's, in which {@link io.spillway.cluster.api.object.FileTimes} finds the time of the file
+     * @param reads the counted ones, latest first; empty if there are none
+     * @param retention of its lock, also one that is over
      */
     record Candidate(Generation generation, Instant created, Optional<Instant> lastRead, Optional<String> target,
             boolean local, boolean intended, Optional<Instant> stays, Tags tags, Optional<Instant> touched,
-            Instant lockedUntil, Optional<StoragePolicyName> storagePolicy, Map<String, String> metadata) {
+            Instant lockedUntil, Optional<StoragePolicyName> storagePolicy, Map<String, String> metadata,
+            Optional<List<Instant>> reads, Optional<ObjectLock.Retention> retention) {
+        public List<Instant> readTimes() {
+            return reads.orElse(List.of());
+        }
+
         /** Whether it is on the volumes, with a copy in a target that only protects it. */
         public boolean hasCopy() {
             return local && !intended && target.isPresent();
@@ -182,9 +203,15 @@ public interface Candidates {
         List<Outline> next() throws ObjectStoreException;
     }
 
-    /** As much of one object version as an estimate needs; each part means what it does in {@link Candidate}. The metadata is empty unless it was asked for. */
+    /** As much of one object version as an estimate needs; each part means what it does in {@link Candidate}. Metadata and reads are empty unless they were asked for. */
     record Outline(String key, long size, Instant created, Optional<Instant> lastRead, Optional<String> target,
-            boolean local, Optional<Instant> stays, Tags tags, Instant lockedUntil, Map<String, String> metadata) {}
+            boolean local, Optional<Instant> stays, Tags tags, Instant lockedUntil, Map<String, String> metadata,
+            List<Instant> reads) {
+        public Outline {
+            // A node of format 24 sends none.
+            reads = Objects.requireNonNullElse(reads, List.of());
+        }
+    }
 
     /**
      * What the directory may leave out of a page of candidates. It may always let more through; whoever asks checks each

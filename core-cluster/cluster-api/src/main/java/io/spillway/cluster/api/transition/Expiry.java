@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
@@ -58,6 +60,17 @@ public interface Expiry {
      * brake holds a version of a policy, nothing more expires by that one until {@link #allow}.
      */
     Result expire(ContainerRef container, ByRule rule, List<Due> versions) throws ObjectStoreException;
+
+    /** @param touched as in {@link Due} */
+    record Retaining(ObjectKey key, VersionId version, Optional<Instant> touched, ObjectLock.Retention retention) {}
+
+    /**
+     * Sets the retention of versions, which keeps them from expiring. A version stays as it is if it has changed since it was judged, or if
+     * the new retention does not cover one that is in force.
+     *
+     * @return how many were locked; empty if the bucket has no object lock
+     */
+    OptionalLong retain(ContainerRef container, List<Retaining> versions) throws ObjectStoreException;
 
     /**
      * What can be brought back.

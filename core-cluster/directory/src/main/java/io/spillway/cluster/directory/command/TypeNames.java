@@ -62,6 +62,8 @@ final class TypeNames {
             Map.entry(ObjectCommand.CompleteUpload.class, "complete"),
             Map.entry(ObjectCommand.AbortUpload.class, "abort"),
             Map.entry(TieringCommand.NoteReads.class, "reads"),
+            Map.entry(TieringCommand.CountReads.class, "read-counts"),
+            Map.entry(TieringCommand.RetainVersions.class, "retain-versions"),
             Map.entry(TieringCommand.Stay.class, "stay"),
             Map.entry(TieringCommand.ChangeStoragePolicy.class, "storage-policy"),
             Map.entry(TieringCommand.NoteReview.class, "review"),

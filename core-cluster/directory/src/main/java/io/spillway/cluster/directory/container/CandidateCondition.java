@@ -193,6 +193,28 @@ final class CandidateCondition implements PredicateVisitor<String> {
     }
 
     @Override
+    public String date(Predicate.NowIs node) {
+        throw unanswered(node);
+    }
+
+    @Override
+    public String folderSize(Predicate.FolderSizeIs node) {
+        throw unanswered(node);
+    }
+
+    @Override
+    public String reads(Predicate.ReadsAtLeast node) {
+        long since = millis(now, node.period());
+
+        // The last read is less than a step behind the latest counted one, which spares most rows the lookup.
+        String lately = compared("coalesce(v.last_read, 0)", Relation.GREATER,
+                since - VersionTable.READ_STEP.toMillis());
+        String last = node.count() == 1 ? compared("v.last_read", Relation.GREATER, since) + " OR " : "";
+        values.add(ReadTable.time(Math.max(0, since)));
+        return "(" + lately + " AND (" + last + ReadTable.isAfter(node.count()) + "))";
+    }
+
+    @Override
     public String locked(Predicate.IsLocked node) {
         throw unanswered(node);
     }

@@ -34,7 +34,9 @@ final class CandidatePage {
         List<Object> bound = new ArrayList<>(List.of(range.low(), range.high()));
         bound.addAll(values);
         bound.add(limit);
-        return file.allOnce(QUERY + "WHERE v.key>=? AND v.key<? AND +(" + condition + ") ORDER BY v.key LIMIT ?",
+        return file.allOnce(
+                ReadTable.standIn(file) + QUERY + "WHERE v.key>=? AND v.key<? AND +(" + condition
+                        + ") ORDER BY v.key LIMIT ?",
                 row -> read(file, row), bound);
     }
 
@@ -84,6 +86,7 @@ final class CandidatePage {
                 version.isMarker()
                         ? Optional.empty()
                         : Optional.of(new StoragePolicyName(version.value().policy())),
-                VersionTable.metadata(file, version));
+                VersionTable.metadata(file, version), ReadTable.find(file, version),
+                version.value().lock().terms().retention());
     }
 }

@@ -38,7 +38,7 @@ final class ContainerApplier {
                 // Whoever moves objects by rules passes this container over.
                 case TieringCommand.PlanIntents _ -> new Outcome.Taken(List.of(), tx.instant());
                 case TieringCommand.ExpireVersions _ -> new Outcome.Expired(0, 0);
-                case TieringCommand.ChangeStoragePolicy _ -> new Outcome.Moved(0);
+                case TieringCommand.ChangeStoragePolicy _,TieringCommand.RetainVersions _ -> new Outcome.Moved(0);
                 case ContainerCommand _ -> new Outcome.Refused(ChangeTable.keepsCopy(tx.file(), Section.SITE)
                         ? new Refusal.KeepsCopy()
                         : new Refusal.Following());
@@ -89,6 +89,8 @@ final class ContainerApplier {
             case ObjectCommand.CompleteUpload complete -> UploadCommands.complete(tx, complete);
             case ObjectCommand.AbortUpload abort -> UploadCommands.abort(tx, abort);
             case TieringCommand.NoteReads reads -> VersionTable.noteReads(tx, reads);
+            case TieringCommand.CountReads reads -> ReadTable.count(tx, reads);
+            case TieringCommand.RetainVersions retain -> VersionLock.retain(tx, retain);
             case TieringCommand.Stay stay -> VersionTable.stay(tx, stay);
             case TieringCommand.ChangeStoragePolicy change -> VersionTable.changeStoragePolicy(tx, change);
             case TieringCommand.NoteReview(_, Review review) -> ReviewTable.store(tx, review);
@@ -179,6 +181,7 @@ final class ContainerApplier {
             case StreamCommand.ApplyDivergent _,ObjectCommand.MoveObject _ -> true;
             case HistoryCommand.ReopenFile _,HistoryCommand.PurgeHistory _ -> false;
             case HistoryCommand _ -> true;
+            case TieringCommand.CountReads _,TieringCommand.RetainVersions _ -> true;
             case StreamCommand.SettleDivergent _,UpkeepCommand.TrimOperations _,FileCommand.Handoff _ ->
                 false;
             case ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,ObjectCommand.CommitObject _,ObjectCommand.DeleteObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.UpdateAttributes _,FileCommand.TagContainer _,FileCommand.SetVersioning _,FileCommand.SetNotifications _,FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,ObjectCommand.AbortUpload _,TieringCommand.NoteReads _,TieringCommand.Stay _,TieringCommand.ChangeStoragePolicy _,TieringCommand.NoteReview _,TieringCommand.ExpireVersions _,TieringCommand.BringBack _,TieringCommand.AllowExpiry _,TieringCommand.PlanIntents _,TieringCommand.ExpectPack _,TieringCommand.CommitPack _,TieringCommand.Repack _,TieringCommand.MoveCopy _,UpkeepCommand.RecordBackup _,FileCommand.LimitContainer _,StreamCommand.Follow _,StreamCommand.TakeSection _,StreamCommand.TakeLate _,StreamCommand.GoBack _,StreamCommand.StopWriting _,StreamCommand.StartWriting _,ObjectCommand.ImportObject _,ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _ ->
@@ -197,6 +200,7 @@ final class ContainerApplier {
                 || command instanceof ObjectCommand.BeginWrite || command instanceof ObjectCommand.StageMetachunks
                 || command instanceof ObjectCommand.AbortUpload
                 || command instanceof UpkeepCommand.RecordBackup || command instanceof TieringCommand.NoteReads
+                || command instanceof TieringCommand.CountReads
                 || command instanceof TieringCommand.NoteReview || command instanceof StreamCommand.Follow);
     }
 

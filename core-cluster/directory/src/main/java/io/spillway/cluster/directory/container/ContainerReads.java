@@ -230,6 +230,10 @@ public interface ContainerReads extends HistoryReads {
     /** Whether the index of file times covers every current version. */
     boolean hasFileTimeIndex();
 
+    FolderScan.Sums folders(List<String> prefixes, String from);
+
+    FolderScan.Prefixes folderPrefixes(int depth, String from);
+
     Map<String, String> documents();
 
     Standing standing();

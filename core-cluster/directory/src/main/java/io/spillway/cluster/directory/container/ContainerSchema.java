@@ -191,6 +191,6 @@ final class ContainerSchema {
 
     private static List<String> level25() {
         return Stream.of(List.of(ProtectionRow.SCHEMA), HistoryLog.SCHEMA, List.of(HistoryBatches.SCHEMA),
-                UnprotectedTable.SCHEMA, BackupJournal.STOP).flatMap(List::stream).toList();
+                UnprotectedTable.SCHEMA, List.of(ReadTable.SCHEMA), BackupJournal.STOP).flatMap(List::stream).toList();
     }
 }

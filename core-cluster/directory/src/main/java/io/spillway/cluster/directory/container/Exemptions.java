@@ -22,6 +22,10 @@ final class Exemptions {
     /** Stores a row in which one of the two has changed. Only a bucket with a second site logs that. */
     static void update(Transaction tx, VersionRow row) {
         row.update(tx);
+        replicate(tx, row);
+    }
+
+    static void replicate(Transaction tx, VersionRow row) {
         if (tx.header().followers > 0 && tx.header().state == Header.State.OPEN && areReplicated(tx.file())
                 && ChangeTable.followers(tx.file()).stream()
                         .anyMatch(follower -> follower.name().equals(Section.SITE))) {
@@ -45,6 +49,7 @@ final class Exemptions {
                         .map(read -> exempt.readAt(tx,
                                 Math.max(read.toEpochMilli(), Objects.requireNonNullElse(row.lastRead(), 0L))))
                         .orElse(exempt).update(tx);
+                version.reads().ifPresent(times -> ReadTable.arrive(tx, row, times));
             });
         }
     }

@@ -467,6 +467,16 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     }
 
     @Override
+    public FolderScan.Sums folders(List<String> prefixes, String from) {
+        return FolderScan.sum(file, prefixes, from);
+    }
+
+    @Override
+    public FolderScan.Prefixes folderPrefixes(int depth, String from) {
+        return FolderScan.prefixes(file, depth, from);
+    }
+
+    @Override
     public boolean hasFileTimeIndex() {
         return FileTimeTable.isComplete(file);
     }

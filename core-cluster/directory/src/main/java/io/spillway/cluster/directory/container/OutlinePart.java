@@ -89,7 +89,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
                 .map(version -> new Outline(version.generation().key().value(), version.generation().length(),
                         version.created(), version.lastRead(), version.target(), version.local(), version.stays(),
                         version.tags(),
-                        version.lockedUntil(), version.metadata()))
+                        version.lockedUntil(), version.metadata(), version.readTimes()))
                 .toList();
     }
 
@@ -101,13 +101,13 @@ public final class OutlinePart implements RemoteCalls.Cursor {
         if (created >= 0) {
             return new Outline(key, size, time(created), Optional.empty(), Optional.empty(), /* local= */ true,
                     Optional.empty(),
-                    Tags.NONE, Instant.MIN, Map.of());
+                    Tags.NONE, Instant.MIN, Map.of(), List.of());
         }
         byte[] value = row.bytes(6);
         return new Outline(key, size, time(-1 - created), timeIfAny(row.number(4)), VersionRow.Value.target(value),
                 VersionRow.Value.isLocal(value),
                 timeIfAny(row.number(5)), VersionRow.Value.tags(value), VersionRow.Value.lock(value).terms().until(),
-                Map.of());
+                Map.of(), List.of());
     }
 
     /** NULL is read as 0, a time that no row has; to ask which of the two it is takes as long as to read it. */

@@ -288,7 +288,7 @@ final class Sections {
                 pointer(row),
                 hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty(),
                 Optional.ofNullable(row.stays()).map(Instant::ofEpochMilli),
-                Optional.ofNullable(row.lastRead()).map(Instant::ofEpochMilli));
+                Optional.ofNullable(row.lastRead()).map(Instant::ofEpochMilli), ReadTable.find(file, row));
     }
 
     /** Where the bytes are, if they are in a target alone that the follower reads too. */

@@ -13,10 +13,12 @@ import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectLock.LegalHold;
 import io.spillway.cluster.api.object.ObjectLock.Mode;
 import io.spillway.cluster.api.object.ObjectLock.Retention;
+import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.directory.FileCommand.LockContainer;
 import io.spillway.cluster.directory.ObjectCommand.LockObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.TieringCommand;
 
 /**
  * The lock of a version, as its row keeps it, and the rules by which it is set and holds. A retention is over when its date
@@ -170,6 +172,29 @@ record VersionLock(ObjectLock terms, long ends) {
         version.get().with(tx, version.get().value().locked(after)).update(tx);
         tx.record(Change.Kind.LOCK, version.get());
         return new Outcome.Done();
+    }
+
+    static Outcome retain(Transaction tx, TieringCommand.RetainVersions command) {
+        if (tx.header().locking == null) {
+            return new Outcome.Refused(new Refusal.NotLocking());
+        }
+        long locked = 0;
+        for (Expiry.Retaining wanted : command.versions()) {
+            Retention retention = wanted.retention();
+            Optional<VersionRow> version = VersionTable.narrow(tx.file(), wanted.key(), wanted.version())
+                    .filter(row -> !row.isMarker() && retention.until().toEpochMilli() > tx.clock()
+                            && Optional.ofNullable(row.touched()).equals(wanted.touched().map(Instant::toEpochMilli))
+                            && row.value().lock().binding(tx, Bypass.NONE).map(retention::covers).orElse(true));
+            if (version.isPresent()) {
+                VersionRow row = version.get();
+                row.with(tx, row.value().locked(
+                        row.value().lock().strengthened(tx, new ObjectLock(Optional.of(retention), Optional.empty()))))
+                        .update(tx);
+                tx.record(Change.Kind.LOCK, row);
+                locked++;
+            }
+        }
+        return new Outcome.Moved(locked);
     }
 
     /** A retention that binds can be made longer, and all else of it stays. */

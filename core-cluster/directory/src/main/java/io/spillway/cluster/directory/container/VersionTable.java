@@ -56,7 +56,7 @@ final class VersionTable {
     private static final String WHOLE = "SELECT " + COLUMNS
             + ", a.value FROM version v LEFT JOIN attributes a ON a.version=v.version ";
     /** Last access is kept in steps of this, so that reading is not writing. */
-    private static final Duration READ_STEP = Duration.ofHours(24);
+    static final Duration READ_STEP = Duration.ofHours(24);
 
     /** What the narrow row leaves out. */
     record Extras(ObjectAttributes attributes, List<Checksum> checksums, List<Long> partSizes) {
@@ -356,6 +356,7 @@ final class VersionTable {
         IntentTable.versionRemoved(tx, id, graces);
         Renames.forget(tx, id);
         UnprotectedTable.remove(tx, id);
+        ReadTable.remove(tx, version);
         tx.file().update("DELETE FROM attributes WHERE version=?", id);
         version.delete(tx);
     }
@@ -372,13 +373,20 @@ final class VersionTable {
 
     static Outcome noteReads(Transaction tx, NoteReads command) {
         for (ReadNote read : command.reads()) {
-            long at = read.at().toEpochMilli();
-            // The reader's clock may have been set back since the version was written.
-            narrow(tx.file(), read.key(), read.version())
-                    .filter(row -> row.lastRead() == null || row.lastRead() <= at - READ_STEP.toMillis())
-                    .ifPresent(row -> Exemptions.update(tx, row.readAt(tx, Math.max(at, row.created()))));
+            narrow(tx.file(), read.key(), read.version()).ifPresent(row -> noteRead(tx, row, read.at()));
         }
         return new Outcome.Done();
+    }
+
+    /** Returns whether the row has changed. */
+    static boolean noteRead(Transaction tx, VersionRow row, Instant read) {
+        long at = read.toEpochMilli();
+        boolean due = row.lastRead() == null || row.lastRead() <= at - READ_STEP.toMillis();
+        if (due) {
+            // The reader's clock may have been set back since the version was written.
+            Exemptions.update(tx, row.readAt(tx, Math.max(at, row.created())));
+        }
+        return due;
     }
 
     static Outcome stay(Transaction tx, Stay command) {

@@ -24,6 +24,7 @@ import io.spillway.cluster.directory.container.ContainerReads;
 import io.spillway.cluster.directory.container.PlacedVersions;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Folder;
 import org.jspecify.annotations.Nullable;
 
 /** Versions as the policy evaluator walks them. */
@@ -31,9 +32,11 @@ final class DirectoryCandidates implements Candidates {
     private static final int CONTAINERS = 1000;
 
     private final DirectoryRouter router;
+    private final DirectoryFolders folders;
 
     DirectoryCandidates(DirectoryRouter router) {
         this.router = router;
+        this.folders = new DirectoryFolders(router);
     }
 
     @Override
@@ -88,6 +91,17 @@ final class DirectoryCandidates implements Candidates {
     }
 
     @Override
+    public List<Folder> folders(ContainerRef container, List<String> prefixes) throws ObjectStoreException {
+        return folders.sum(container, prefixes);
+    }
+
+    @Override
+    public List<String> folderPrefixes(ContainerRef container, int depth, Optional<String> after)
+            throws ObjectStoreException {
+        return folders.prefixes(container, depth, after);
+    }
+
+    @Override
     public Standing standing(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::standing);
     }
@@ -102,6 +116,11 @@ final class DirectoryCandidates implements Candidates {
         }
         found.sort(Comparator.comparing(container -> container.name().value()));
         return found;
+    }
+
+    @Override
+    public boolean hasObjectLock(ContainerRef container) throws ObjectStoreException {
+        return router.read(container, ContainerReads::settings).locking().isPresent();
     }
 
     @Override

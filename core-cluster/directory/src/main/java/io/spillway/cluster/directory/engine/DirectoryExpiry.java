@@ -5,12 +5,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.TieringCommand.AllowExpiry;
 import io.spillway.cluster.directory.TieringCommand.BringBack;
 import io.spillway.cluster.directory.TieringCommand.DropExpired;
@@ -39,6 +42,20 @@ final class DirectoryExpiry implements Expiry {
             result = result.plus(new Result(outcome.expired(), outcome.waiting()));
         }
         return result;
+    }
+
+    @Override
+    public OptionalLong retain(ContainerRef container, List<Retaining> versions) throws ObjectStoreException {
+        long locked = 0;
+        for (int from = 0; from < versions.size(); from += AT_ONCE) {
+            Outcome outcome = router.propose(new TieringCommand.RetainVersions(container,
+                    versions.subList(from, Math.min(versions.size(), from + AT_ONCE))));
+            if (outcome instanceof Outcome.Refused(Refusal.NotLocking _)) {
+                return OptionalLong.empty();
+            }
+            locked += ((Outcome.Moved) outcome.applied()).versions();
+        }
+        return OptionalLong.of(locked);
     }
 
     @Override

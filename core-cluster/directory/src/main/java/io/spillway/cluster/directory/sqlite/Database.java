@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +53,7 @@ public final class Database implements AutoCloseable {
     static final int WAL_KEPT_BYTES = 16 << 20;
 
     private final Path file;
+    private final Set<String> knownTables = new HashSet<>();
     private final Connection connection;
     private final DB driver;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
@@ -170,6 +172,13 @@ public final class Database implements AutoCloseable {
     /** SQLite's user_version, as of the open transaction. */
     public int version() {
         return one("SELECT user_version FROM pragma_user_version", row -> row.integer(1)).orElse(0);
+    }
+
+    /** Cheap enough to ask for each row. Not for the transaction that creates the table, which may be rolled back. */
+    public boolean hasTable(String name) {
+        return knownTables.contains(name)
+                || one("SELECT 1 FROM sqlite_schema WHERE type='table' AND name=?", _ -> knownTables.add(name), name)
+                        .isPresent();
     }
 
     /** Gives the WAL's space back, unless a reader is in the way or the disk is full. */

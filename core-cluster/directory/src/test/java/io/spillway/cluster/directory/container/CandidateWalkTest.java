@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -23,6 +24,7 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
+import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.policy.fact.Facts;
@@ -85,8 +87,7 @@ class CandidateWalkTest {
             Transaction tx = new Transaction(made, Header.load(made), 0);
             rows.forEach((key, facts) -> new VersionRow(key.utf8(), new byte[16],
                     facts.sizeKnown().orElseThrow(), facts.createdKnown().orElseThrow().toEpochMilli(),
-                    millis(facts.start(ElapsedFact.IDLE)
-                            .filter(start -> !Optional.of(start).equals(facts.createdKnown()))),
+                    millis(Optional.ofNullable(facts.lastRead())),
                     null, null,
                     new VersionRow.Value("e", "single", new byte[32], 1, 1, false, 0, 0, VersionRow.Placement.LOCAL,
                             null, null, VersionLock.NONE, new Tags(Optional.ofNullable(facts.tags()).orElse(Map.of()))),
@@ -191,6 +192,9 @@ class CandidateWalkTest {
     }
 
     private static Predicate leaf(Random random) {
+        if (random.nextInt(8) == 0) {
+            return new Predicate.ReadsAtLeast(random.nextInt(1, 3), Duration.ofHours(random.nextInt(1, 100)));
+        }
         Relation relation = List.of(Relation.values()).get(random.nextInt(Relation.values().length));
         return switch (random.nextInt(18)) {
             case 0, 1, 2 -> new SizeIs(relation, 512L * random.nextInt(6));
@@ -272,6 +276,32 @@ class CandidateWalkTest {
     }
 
     /** How many candidates each step of the walk finds. */
+    @Test
+    void foldersAreFoundBetweenLooseKeysAndAddedUpInSteps() {
+        Stream.of(IntStream.range(0, 700).mapToObj(number -> "a" + number),
+                IntStream.range(0, 10_003).mapToObj(number -> "b/" + number),
+                Stream.of("b.txt", "b0", "b0/", "𝄞/x/y")).flatMap(keys -> keys)
+                .forEach(key -> add(key, facts(key).withSize(2)));
+        fill();
+        List<String> found = new ArrayList<>();
+        for (Optional<String> next = Optional.of(""); next.isPresent();) {
+            String from = next.get();
+            FolderScan.Prefixes step = file.read(reads -> reads.folderPrefixes(1, from));
+            found.addAll(step.found());
+            next = step.resume();
+        }
+        assertThat(found).containsExactly("b/", "b0/", "𝄞/");
+
+        FolderScan.Sums first = file.read(reads -> reads.folders(found, "b/"));
+        FolderScan.Sums rest = file.read(reads -> RemoteCalls
+                .client(ContainerReads.class, request -> RemoteCalls.serve(ContainerReads.class, reads, request))
+                .folders(found, first.resume().orElseThrow()));
+
+        assertThat(List.of(first.finished(), rest.finished())).containsExactly(0, 3);
+        assertThat(Stream.concat(first.parts().stream(), rest.parts().stream()).map(part -> part.folder().size()))
+                .containsExactly(20_000L, 6L, 2L, 2L);
+    }
+
     private List<Integer> steps(CandidateWalk walk) {
         List<Integer> found = new ArrayList<>();
         while (!walk.isOver()) {

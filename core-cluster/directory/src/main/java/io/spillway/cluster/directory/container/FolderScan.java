@@ -1,0 +1,99 @@
+package io.spillway.cluster.directory.container;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.policy.fact.Folder;
+
+/** Finds folders and adds up their current versions, in steps that are each short for the file. Nothing is stored for a folder. */
+public final class FolderScan {
+    /** Rows that one step adds up, a few milliseconds. */
+    private static final int ROWS = 10_000;
+    /** Keys that one step reads, which takes as long. */
+    private static final int KEYS = 500;
+    private static final String SUM = """
+            SELECT count(*), coalesce(sum(size), 0), coalesce(max(created), 0), coalesce(max(last_read), 0)
+            FROM (SELECT size, created, last_read FROM version WHERE key>=? AND key<? ORDER BY key LIMIT ?)""";
+
+    /** A folder, or a part of one. */
+    public record Sum(Folder folder, long objects) {
+        public Sum plus(Sum more) {
+            return new Sum(folder.plus(more.folder), objects + more.objects);
+        }
+    }
+
+    /**
+     * What one step has added up.
+     *
+     * @param finished how many of the prefixes are done
+     * @param resume the key at which the next prefix goes on, if it was begun
+     */
+    public record Sums(List<Sum> parts, int finished, Optional<String> resume) {}
+
+    /** @param resume where the search goes on; empty at the end */
+    public record Prefixes(List<String> found, Optional<String> resume) {}
+
+    private FolderScan() {}
+
+    /** The least text that is behind all keys of a folder: {@code 0} follows the slash. */
+    public static String behind(String prefix) {
+        return prefix.substring(0, prefix.length() - 1) + '0';
+    }
+
+    /** @param from where the first prefix begins or goes on */
+    static Sums sum(Database file, List<String> prefixes, String from) {
+        List<Sum> parts = new ArrayList<>();
+        int finished = 0;
+        for (long rows = 0; rows < ROWS && finished < prefixes.size(); finished++) {
+            String prefix = prefixes.get(finished);
+            byte[] low = Ids.utf8(finished == 0 ? from : prefix);
+            byte[] high = Ids.utf8(behind(prefix));
+            Sum sum = file.one(SUM,
+                    row -> new Sum(new Folder(prefix, row.number(2), Instant.ofEpochMilli(row.number(3)),
+                            Instant.ofEpochMilli(Math.max(row.number(3), row.number(4)))), row.number(1)),
+                    low, high, ROWS).orElseThrow();
+            if (sum.objects() > 0) {
+                parts.add(sum);
+            }
+            Optional<String> rest = sum.objects() < ROWS
+                    ? Optional.empty()
+                    : file.one("SELECT key FROM version WHERE key>=? AND key<? ORDER BY key LIMIT 1 OFFSET ?",
+                            FolderScan::key, low, high, ROWS);
+            if (rest.isPresent()) {
+                return new Sums(parts, finished, rest);
+            }
+            rows += sum.objects();
+        }
+        return new Sums(parts, finished, Optional.empty());
+    }
+
+    /** Jumps from folder to folder by the index, and reads the keys between them in pages. */
+    static Prefixes prefixes(Database file, int depth, String from) {
+        List<String> found = new ArrayList<>();
+        String next = from;
+        int page = 1;
+        for (int read = 0; read < KEYS;) {
+            List<String> keys = file.all("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT ?", FolderScan::key,
+                    Ids.utf8(next), page);
+            if (keys.isEmpty()) {
+                return new Prefixes(found, Optional.empty());
+            }
+            Optional<String> prefix = keys.stream().flatMap(key -> Folder.prefixOf(key, depth).stream()).findFirst();
+            prefix.ifPresent(found::add);
+            next = prefix.map(FolderScan::behind).orElse(keys.getLast() + '\0');
+            page = prefix.isPresent() ? 1 : 4 * page;
+            read += keys.size();
+        }
+        return new Prefixes(found, Optional.of(next));
+    }
+
+    private static String key(Row row) throws SQLException {
+        return new String(row.bytes(1), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,83 @@
+package io.spillway.cluster.directory.engine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.container.FolderScan;
+import io.spillway.policy.fact.Folder;
+
+/** Drives {@link FolderScan}. Each commit of a move asks for its folder again, so the sums of large folders are cached briefly. */
+final class DirectoryFolders {
+    /** A smaller folder is added up faster than a commit syncs. */
+    private static final int LARGE = 1_000;
+    /** Fifty times what it takes to add an object up, which keeps the scans of one folder at 2% of a core. */
+    private static final Duration CACHED_PER_OBJECT = Duration.ofNanos(20_000);
+    /** Reads reach the directory as late. */
+    private static final Duration LONGEST = Duration.ofMinutes(1);
+    /** More than are moved at a time. */
+    private static final int MOST_CACHED = 256;
+
+    private final DirectoryRouter router;
+    private final Map<Name, Cached> cache = new ConcurrentHashMap<>();
+
+    private record Name(ContainerRef container, String prefix) {}
+
+    private record Cached(Folder folder, long until) {
+        boolean isOver() {
+            return System.nanoTime() - until > 0;
+        }
+    }
+
+    DirectoryFolders(DirectoryRouter router) {
+        this.router = router;
+    }
+
+    List<Folder> sum(ContainerRef container, List<String> prefixes) throws ObjectStoreException {
+        cache.values().removeIf(Cached::isOver);
+        List<Folder> folders = new ArrayList<>();
+        List<String> missing = new ArrayList<>();
+        for (String prefix : prefixes) {
+            Optional.ofNullable(cache.get(new Name(container, prefix)))
+                    .ifPresentOrElse(cached -> folders.add(cached.folder()), () -> missing.add(prefix));
+        }
+        for (FolderScan.Sum sum : scan(container, missing)) {
+            folders.add(sum.folder());
+            if (sum.objects() >= LARGE && cache.size() < MOST_CACHED) {
+                cache.put(new Name(container, sum.folder().prefix()), new Cached(sum.folder(),
+                        System.nanoTime() + Math.min(LONGEST.toNanos(), CACHED_PER_OBJECT.toNanos() * sum.objects())));
+            }
+        }
+        return folders;
+    }
+
+    private Collection<FolderScan.Sum> scan(ContainerRef container, List<String> prefixes) throws ObjectStoreException {
+        Map<String, FolderScan.Sum> sums = new HashMap<>();
+        Optional<String> resume = Optional.empty();
+        for (int done = 0; done < prefixes.size();) {
+            List<String> left = prefixes.subList(done, prefixes.size());
+            String from = resume.orElse(left.getFirst());
+            FolderScan.Sums step = router.read(container, reads -> reads.folders(left, from));
+            step.parts().forEach(part -> sums.merge(part.folder().prefix(), part, FolderScan.Sum::plus));
+            done += step.finished();
+            resume = step.resume();
+        }
+        return sums.values();
+    }
+
+    List<String> prefixes(ContainerRef container, int depth, Optional<String> after) throws ObjectStoreException {
+        var step = new FolderScan.Prefixes(List.of(), Optional.of(after.map(FolderScan::behind).orElse("")));
+        while (step.found().isEmpty() && step.resume().isPresent()) {
+            String from = step.resume().get();
+            step = router.read(container, reads -> reads.folderPrefixes(depth, from));
+        }
+        return step.found();
+    }
+}

@@ -1,0 +1,40 @@
+package io.spillway.policy.fact;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The current objects under one prefix, taken together.
+ *
+ * @param prefix ends with a slash; the number of its slashes is the folder's depth
+ * @param size in bytes
+ * @param written when its newest object was
+ * @param used the latest read or write of any of its objects
+ */
+public record Folder(String prefix, long size, Instant written, Instant used) {
+    /** Each depth that a policy names costs one more pass over a bucket. */
+    public static final int DEEPEST = 10;
+
+    /** The prefix of a key's folder; empty if the key has fewer slashes than the depth. */
+    public static Optional<String> prefixOf(String key, int depth) {
+        int end = 0;
+        for (int level = 0; level < depth; level++) {
+            end = key.indexOf('/', end) + 1;
+            if (end == 0) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(key.substring(0, end));
+    }
+
+    /** The name of a folder's fact, as a policy writes it. */
+    public static String fact(int depth, String name) {
+        return "folder(" + depth + ")." + name;
+    }
+
+    /** Adds other objects of the same folder. */
+    public Folder plus(Folder more) {
+        return new Folder(prefix, size + more.size, written.isAfter(more.written) ? written : more.written,
+                used.isAfter(more.used) ? used : more.used);
+    }
+}

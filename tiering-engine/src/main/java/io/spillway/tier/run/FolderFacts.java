@@ -1,0 +1,134 @@
+package io.spillway.tier.run;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Rule;
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Folder;
+import io.spillway.policy.fact.Truth;
+import io.spillway.policy.predicate.MemoryEvaluation;
+import io.spillway.policy.predicate.Predicate;
+import io.spillway.policy.predicate.Pushdown;
+
+/**
+ * Looks up the folders that policies ask for in one bucket; free if they ask for none. It remembers the folders of the last page, so a
+ * walk in key order adds each folder up once, and judges all its objects by the same sums. For one thread.
+ */
+public final class FolderFacts {
+    /** With more folders, a query that names them all is slower than one that reads every object. */
+    private static final int MOST_NAMED = 500;
+
+    private final Candidates candidates;
+    private final ContainerEntry container;
+    private final List<Integer> depths;
+    private final Map<String, Optional<Folder>> known = new HashMap<>();
+
+    public FolderFacts(Candidates candidates, ContainerEntry container, Policy... policies) {
+        this.candidates = candidates;
+        this.container = container;
+        this.depths = Stream.of(policies).flatMap(policy -> policy.folderDepths().stream()).distinct().toList();
+    }
+
+    /** Looks up the folders of a page at once, which is faster than one by one. */
+    public void prefetch(List<Candidate> page) throws ObjectStoreException {
+        prefetch(page.stream().map(candidate -> candidate.generation().key().value()));
+    }
+
+    public void prefetch(Stream<String> keys) throws ObjectStoreException {
+        if (depths.isEmpty()) {
+            return;
+        }
+        Set<String> wanted = keys.flatMap(this::prefixes).collect(Collectors.toCollection(LinkedHashSet::new));
+        if (!known.keySet().containsAll(wanted)) {
+            known.keySet().retainAll(wanted);
+            wanted.removeAll(known.keySet());
+            candidates.folders(container.ref(), List.copyOf(wanted))
+                    .forEach(folder -> known.put(folder.prefix(), Optional.of(folder)));
+            wanted.forEach(prefix -> known.putIfAbsent(prefix, Optional.empty()));
+        }
+    }
+
+    public Facts of(Candidate candidate) throws ObjectStoreException {
+        return addTo(ObjectFacts.of(container, candidate));
+    }
+
+    public Facts addTo(Facts facts) throws ObjectStoreException {
+        String key = facts.key();
+        if (depths.isEmpty() || key == null) {
+            return facts;
+        }
+        Map<Integer, Folder> folders = new HashMap<>();
+        for (int depth : depths) {
+            Optional<String> prefix = Folder.prefixOf(key, depth);
+            if (prefix.isPresent() && !known.containsKey(prefix.get())) {
+                prefetch(Stream.of(key));
+            }
+            prefix.flatMap(name -> known.getOrDefault(name, Optional.empty()))
+                    .ifPresent(folder -> folders.put(depth, folder));
+        }
+        return facts.withFolders(folders);
+    }
+
+    private Stream<String> prefixes(String key) {
+        return depths.stream().flatMap(depth -> Folder.prefixOf(key, depth).stream());
+    }
+
+    /**
+     * What a run has to read of the bucket. A folder's size or recent use says nothing about one object's columns, so a rule that has no
+     * other bound is confined to the folders that it matches.
+     */
+    Predicate candidates(Policy policy, Instant now) throws ObjectStoreException {
+        String account = container.account().value();
+        String bucket = container.name().value();
+        Map<String, Predicate> bounds = new HashMap<>();
+        for (Rule rule : policy.rules()) {
+            Predicate when = rule.when().inContainer(account, bucket);
+            Optional<Integer> depth = when.folderDepths().min(Comparator.naturalOrder());
+            if (depth.isPresent() && !rule.isHold()
+                    && Pushdown.of(when).candidates().leaves().allMatch(Predicate.KeyStartsWith.class::isInstance)) {
+                bounds.put(rule.name(), matching(about(depth.get(), when), depth.get(), now));
+            }
+        }
+        return policy.narrowed(bounds).candidates(account, bucket).candidates();
+    }
+
+    /** The necessary parts of a condition that ask for nothing but the folder at one depth. */
+    private static Predicate about(int depth, Predicate when) {
+        return Predicate.and((when instanceof Predicate.And(List<Predicate> parts) ? parts : List.of(when)).stream()
+                .filter(part -> part.leaves().allMatch(leaf -> leaf.folderDepths().anyMatch(asked -> asked == depth)))
+                .toList());
+    }
+
+    private Predicate matching(Predicate condition, int depth, Instant now) throws ObjectStoreException {
+        if (condition instanceof Predicate.Constant) {
+            return condition;
+        }
+        Facts any = Facts.of(container.account().value(), container.name().value(), "");
+        List<Predicate> matches = new ArrayList<>();
+        List<String> page = candidates.folderPrefixes(container.ref(), depth, Optional.empty());
+        while (!page.isEmpty() && matches.size() <= MOST_NAMED) {
+            for (Folder folder : candidates.folders(container.ref(), page)) {
+                if (condition.accept(new MemoryEvaluation(any.withFolders(Map.of(depth, folder)), now)) == Truth.TRUE) {
+                    matches.add(new Predicate.KeyStartsWith(folder.prefix()));
+                }
+            }
+            page = candidates.folderPrefixes(container.ref(), depth, Optional.of(page.getLast()));
+        }
+        return matches.size() <= MOST_NAMED ? Predicate.or(matches) : Predicate.always();
+    }
+}

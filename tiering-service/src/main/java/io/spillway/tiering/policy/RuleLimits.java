@@ -1,0 +1,65 @@
+package io.spillway.tiering.policy;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule.Action;
+import io.spillway.tier.run.GovernedContainers;
+import io.spillway.tier.run.Retainer;
+
+/** What keeps valid rules from working on this appliance: its format level, its longest retention, and buckets without object lock. */
+public record RuleLimits(RegistryDirectory directory, Candidates candidates, Duration longestRetention) {
+    /** In every zone near the start of a year, from where its end is furthest. */
+    private static final Instant EARLY = Instant.parse("1970-01-02T00:00:00Z");
+    private static final int DAYS_PER_LEAP_DAY = 4 * 365;
+    /** So many buckets without object lock are named. */
+    private static final int NAMED = 5;
+
+    Optional<String> obstacle(Policy policy) {
+        try {
+            if (policy.asksForDerivedFacts() || policy.retains()) {
+                // A node of the last release would freeze the policy.
+                directory.levels().require(FormatLevel.V25, "a rule with folders, reads, calendar dates or \"retain\"");
+            }
+        } catch (ObjectStoreException.UpgradeUnfinished e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+        // The setting's years have 365 days.
+        long days = longestRetention.toDays();
+        return policy.rules().stream()
+                .filter(rule -> rule.then() instanceof Action.Retain retain
+                        && Duration.between(EARLY, retain.date().from(EARLY)).toDays() > days
+                                + Math.ceilDiv(days, DAYS_PER_LEAP_DAY))
+                .findFirst()
+                .map(rule -> "rule \"%s\" would lock objects for more than the %,d days of store.longest-retention; shorten it, or raise that setting"
+                        .formatted(rule.name(), days));
+    }
+
+    /** A sentence for each of the first buckets in which the policy cannot set its locks. */
+    public List<String> unlockable(PolicyVersion version) {
+        List<String> found = new ArrayList<>();
+        try {
+            if (version.policy().retains()) {
+                GovernedContainers.each(candidates, bucket -> GovernedContainers.governs(version, bucket),
+                        Optional.empty(), bucket -> {
+                            if (!candidates.hasObjectLock(bucket.ref())) {
+                                found.add(Retainer.unlockable(bucket.name().value()));
+                            }
+                            return found.size() < NAMED;
+                        });
+            }
+        } catch (ObjectStoreException e) {
+            found.add("whether the buckets have object lock could not be read: " + e.getMessage());
+        }
+        return found;
+    }
+}
