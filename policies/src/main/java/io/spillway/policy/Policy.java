@@ -13,6 +13,7 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.FlagFact;
+import io.spillway.policy.fact.Folder;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
@@ -134,6 +135,14 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     /** The depths of the folders that rules ask for. */
     public List<Integer> folderDepths() {
         return conditions().flatMap(Predicate::folderDepths).distinct().toList();
+    }
+
+    /** What rules ask of folders. */
+    public Stream<Folder.Figure> folderFigures() {
+        return conditions().flatMap(Predicate::leaves).filter(leaf -> leaf.folderDepths().findAny().isPresent())
+                .map(leaf -> leaf instanceof Predicate.FolderSizeIs
+                        ? Folder.Figure.SIZE
+                        : leaf.asksFor(ElapsedFact.IDLE) ? Folder.Figure.USED : Folder.Figure.WRITTEN);
     }
 
     public boolean retains() {

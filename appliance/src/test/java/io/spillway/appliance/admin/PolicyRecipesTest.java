@@ -105,6 +105,10 @@ class PolicyRecipesTest {
         read("client", "apollo2/a", 0);
         assertThat(run()).containsExactly(0L, 2L);
         awaitTiered();
+
+        assertThat(apply(
+                "{ name: large, when: folder(1).size > 150000 && folder(1).age > days(90), then: { tier: cold } }"))
+                .containsExactly(4L);
     }
 
     @Test

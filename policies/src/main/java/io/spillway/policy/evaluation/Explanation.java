@@ -154,7 +154,7 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
     @Override
     public Explained folderSize(Predicate.FolderSizeIs node) {
         return leaf(node, Folder.fact(node.depth(), "size"), node.relation(), Long.toString(node.bytes()),
-                facts.folder(node.depth()).map(folder -> folder.size() + in(node.depth())));
+                facts.folder(node.depth()).map(Folder::size).map(size -> size + in(node.depth())));
     }
 
     private String in(int depth) {

@@ -3,17 +3,24 @@ package io.spillway.policy.fact;
 import java.time.Instant;
 import java.util.Optional;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * The current objects under one prefix, taken together.
+ * The current objects under one prefix, taken together. A figure that was not asked for is null, and unknown to rules.
  *
  * @param prefix ends with a slash; the number of its slashes is the folder's depth
  * @param size in bytes
  * @param written when its newest object was
  * @param used the latest read or write of any of its objects
  */
-public record Folder(String prefix, long size, Instant written, Instant used) {
+public record Folder(String prefix, @Nullable Long size, @Nullable Instant written, @Nullable Instant used) {
     /** Each depth that a policy names costs one more pass over a bucket. */
     public static final int DEEPEST = 10;
+
+    /** The figures of a folder. To add up all three takes twice as long as one. */
+    public enum Figure {
+        SIZE, WRITTEN, USED
+    }
 
     /** The prefix of a key's folder; empty if the key has fewer slashes than the depth. */
     public static Optional<String> prefixOf(String key, int depth) {
@@ -34,7 +41,11 @@ public record Folder(String prefix, long size, Instant written, Instant used) {
 
     /** Adds other objects of the same folder. */
     public Folder plus(Folder more) {
-        return new Folder(prefix, size + more.size, written.isAfter(more.written) ? written : more.written,
-                used.isAfter(more.used) ? used : more.used);
+        return new Folder(prefix, size == null || more.size == null ? null : size + more.size,
+                later(written, more.written), later(used, more.used));
+    }
+
+    private static @Nullable Instant later(@Nullable Instant one, @Nullable Instant other) {
+        return one == null || (other != null && one.isAfter(other)) ? one : other;
     }
 }

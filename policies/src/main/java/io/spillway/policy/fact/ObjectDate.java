@@ -75,7 +75,7 @@ public record ObjectDate(Origin origin, List<Step> steps, ZoneId zone) {
         return switch (origin) {
             case Origin.OfObject(ElapsedFact fact) -> facts.start(fact);
             case Origin.OfFolder(int depth, ElapsedFact fact) ->
-                facts.folder(depth).map(fact == ElapsedFact.IDLE ? Folder::used : Folder::written);
+                facts.folder(depth).map(folder -> fact == ElapsedFact.IDLE ? folder.used() : folder.written());
         };
     }
 

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Map;
 
 import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Folder;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.Predicate.PredicateVisitor;
 
@@ -111,7 +112,7 @@ public record MemoryEvaluation(Facts facts, Instant now) implements PredicateVis
     @Override
     public Truth folderSize(Predicate.FolderSizeIs node) {
         return facts.folder(node.depth())
-                .map(folder -> compare(node.relation(), Long.compare(folder.size(), node.bytes())))
+                .map(Folder::size).map(size -> compare(node.relation(), Long.compare(size, node.bytes())))
                 .orElse(Truth.UNKNOWN);
     }
 

@@ -30,18 +30,20 @@ import io.spillway.policy.predicate.Pushdown;
  * walk in key order adds each folder up once, and judges all its objects by the same sums. For one thread.
  */
 public final class FolderFacts {
-    /** With more folders, a query that names them all is slower than one that reads every object. */
+    /** So many fit one query. A rule that matches more reads every object. */
     private static final int MOST_NAMED = 500;
 
     private final Candidates candidates;
     private final ContainerEntry container;
     private final List<Integer> depths;
+    private final Set<Folder.Figure> figures;
     private final Map<String, Optional<Folder>> known = new HashMap<>();
 
     public FolderFacts(Candidates candidates, ContainerEntry container, Policy... policies) {
         this.candidates = candidates;
         this.container = container;
         this.depths = Stream.of(policies).flatMap(policy -> policy.folderDepths().stream()).distinct().toList();
+        this.figures = Stream.of(policies).flatMap(Policy::folderFigures).collect(Collectors.toSet());
     }
 
     /** Looks up the folders of a page at once, which is faster than one by one. */
@@ -57,7 +59,7 @@ public final class FolderFacts {
         if (!known.keySet().containsAll(wanted)) {
             known.keySet().retainAll(wanted);
             wanted.removeAll(known.keySet());
-            candidates.folders(container.ref(), List.copyOf(wanted))
+            candidates.folders(container.ref(), List.copyOf(wanted), figures)
                     .forEach(folder -> known.put(folder.prefix(), Optional.of(folder)));
             wanted.forEach(prefix -> known.putIfAbsent(prefix, Optional.empty()));
         }
@@ -122,7 +124,7 @@ public final class FolderFacts {
         List<Predicate> matches = new ArrayList<>();
         List<String> page = candidates.folderPrefixes(container.ref(), depth, Optional.empty());
         while (!page.isEmpty() && matches.size() <= MOST_NAMED) {
-            for (Folder folder : candidates.folders(container.ref(), page)) {
+            for (Folder folder : candidates.folders(container.ref(), page, figures)) {
                 if (condition.accept(new MemoryEvaluation(any.withFolders(Map.of(depth, folder)), now)) == Truth.TRUE) {
                     matches.add(new Predicate.KeyStartsWith(folder.prefix()));
                 }

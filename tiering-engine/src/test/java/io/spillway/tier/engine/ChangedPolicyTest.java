@@ -101,6 +101,21 @@ class ChangedPolicyTest extends EngineScenario {
     }
 
     @Test
+    void aWriteToItsFolderStopsAnObjectOnItsWay() throws Exception {
+        node.put("apollo/old", OTHER);
+        node.clock().advance(Duration.ofDays(2));
+        duringUpload(() -> node.put("apollo/new", OTHER));
+        var policy = node.inForce(
+                Policies.version(1, UNLESS_KEPT.replace("tag(\"project\") == \"apollo\"", "folder(1).age > days(1)")));
+
+        assertThat(node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.EVERYTHING)).rules().getLast()
+                .planned()).isOne();
+
+        assertThat(node.settle(now())).isTrue();
+        assertThat(node.candidate("apollo/old").target()).isEmpty();
+    }
+
+    @Test
     void aTagThatIsSetWhileAnObjectIsOnItsWayCounts() throws Exception {
         tag("k", Map.of("project", "apollo"));
         duringUpload(() -> tag("k", Map.of("project", "apollo", "keep", "")));

@@ -87,8 +87,9 @@ class PolicyRunTest {
         }
 
         @Override
-        public List<Folder> folders(ContainerRef container, List<String> prefixes) throws ObjectStoreException {
-            return directory.folders(container, prefixes);
+        public List<Folder> folders(ContainerRef container, List<String> prefixes, Set<Folder.Figure> figures)
+                throws ObjectStoreException {
+            return directory.folders(container, prefixes, figures);
         }
 
         @Override

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
@@ -68,7 +69,25 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String or(Predicate.Or node) {
-        return joined(" OR ", node.parts());
+        List<Predicate> prefixes = node.parts().stream().filter(Predicate.KeyStartsWith.class::isInstance).toList();
+        if (prefixes.isEmpty()) {
+            return joined(" OR ", node.parts());
+        }
+        List<byte[]> bounds = KeyRange.of(Predicate.or(prefixes)).stream()
+                .flatMap(range -> Stream.of(range.low(), range.high())).toList();
+        Predicate others = Predicate
+                .or(node.parts().stream().filter(part -> !(part instanceof Predicate.KeyStartsWith)).toList());
+        return "(" + search(bounds, 0, bounds.size()) + " OR " + others.accept(this) + ")";
+    }
+
+    /** A binary search, since a rule on folders names hundreds of prefixes. A key is in a range if an odd number of bounds is not behind it. */
+    private String search(List<byte[]> bounds, int from, int to) {
+        if (from == to) {
+            return from % 2 == 1 ? ALWAYS : NEVER;
+        }
+        int middle = (from + to) / 2;
+        values.add(bounds.get(middle));
+        return "iif(v.key<?," + search(bounds, from, middle) + "," + search(bounds, middle + 1, to) + ")";
     }
 
     /** Halved again and again: SQLite bounds the depth of an expression, and a list is as deep as it is long. */

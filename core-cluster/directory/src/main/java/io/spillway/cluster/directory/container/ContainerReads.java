@@ -58,6 +58,7 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.LateSlot;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Folder;
 
 /**
  * The queries on one bucket. A node without the bucket's file sends each call to the leader of the bucket's group, so only a single call is sure
@@ -230,7 +231,7 @@ public interface ContainerReads extends HistoryReads {
     /** Whether the index of file times covers every current version. */
     boolean hasFileTimeIndex();
 
-    FolderScan.Sums folders(List<String> prefixes, String from);
+    FolderScan.Sums folders(List<String> prefixes, Set<Folder.Figure> figures, String from);
 
     FolderScan.Prefixes folderPrefixes(int depth, String from);
 

@@ -63,6 +63,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.fact.Folder;
 
 /** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
 final class FileReads extends FileHistoryReads implements ContainerReads {
@@ -467,8 +468,8 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     }
 
     @Override
-    public FolderScan.Sums folders(List<String> prefixes, String from) {
-        return FolderScan.sum(file, prefixes, from);
+    public FolderScan.Sums folders(List<String> prefixes, Set<Folder.Figure> figures, String from) {
+        return FolderScan.sum(file, prefixes, figures, from);
     }
 
     @Override

@@ -6,10 +6,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
 
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import io.spillway.policy.fact.Folder;
+import org.jspecify.annotations.Nullable;
 
 /** Finds folders and adds up their current versions, in steps that are each short for the file. Nothing is stored for a folder. */
 public final class FolderScan {
@@ -17,9 +20,6 @@ public final class FolderScan {
     private static final int ROWS = 10_000;
     /** Keys that one step reads, which takes as long. */
     private static final int KEYS = 500;
-    private static final String SUM = """
-            SELECT count(*), coalesce(sum(size), 0), coalesce(max(created), 0), coalesce(max(last_read), 0)
-            FROM (SELECT size, created, last_read FROM version WHERE key>=? AND key<? ORDER BY key LIMIT ?)""";
 
     /** A folder, or a part of one. */
     public record Sum(Folder folder, long objects) {
@@ -47,16 +47,16 @@ public final class FolderScan {
     }
 
     /** @param from where the first prefix begins or goes on */
-    static Sums sum(Database file, List<String> prefixes, String from) {
+    static Sums sum(Database file, List<String> prefixes, Set<Folder.Figure> figures, String from) {
+        String query = query(figures);
         List<Sum> parts = new ArrayList<>();
         int finished = 0;
         for (long rows = 0; rows < ROWS && finished < prefixes.size(); finished++) {
             String prefix = prefixes.get(finished);
             byte[] low = Ids.utf8(finished == 0 ? from : prefix);
             byte[] high = Ids.utf8(behind(prefix));
-            Sum sum = file.one(SUM,
-                    row -> new Sum(new Folder(prefix, row.number(2), Instant.ofEpochMilli(row.number(3)),
-                            Instant.ofEpochMilli(Math.max(row.number(3), row.number(4)))), row.number(1)),
+            Sum sum = file.one(query,
+                    row -> new Sum(new Folder(prefix, row.numberOrNull(2), time(row, 3), time(row, 4)), row.number(1)),
                     low, high, ROWS).orElseThrow();
             if (sum.objects() > 0) {
                 parts.add(sum);
@@ -71,6 +71,30 @@ public final class FolderScan {
             rows += sum.objects();
         }
         return new Sums(parts, finished, Optional.empty());
+    }
+
+    private static String query(Set<Folder.Figure> figures) {
+        StringJoiner sums = new StringJoiner(", ");
+        StringJoiner columns = new StringJoiner(", ").setEmptyValue("1");
+        for (Folder.Figure figure : List.of(Folder.Figure.SIZE, Folder.Figure.WRITTEN, Folder.Figure.USED)) {
+            if (figures.contains(figure)) {
+                sums.add((figure == Folder.Figure.SIZE ? "sum(" : "max(") + figure + ")");
+                columns.add(switch (figure) {
+                    case SIZE -> "size";
+                    case WRITTEN -> "created";
+                    case USED -> "coalesce(last_read, created)";
+                } + " AS " + figure);
+            } else {
+                sums.add("NULL");
+            }
+        }
+        return "SELECT count(*), " + sums + " FROM (SELECT " + columns
+                + " FROM version WHERE key>=? AND key<? ORDER BY key LIMIT ?)";
+    }
+
+    private static @Nullable Instant time(Row row, int column) throws SQLException {
+        Long millis = row.numberOrNull(column);
+        return millis == null ? null : Instant.ofEpochMilli(millis);
     }
 
     /** Jumps from folder to folder by the index, and reads the keys between them in pages. */

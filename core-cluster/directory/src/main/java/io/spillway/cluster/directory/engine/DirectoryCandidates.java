@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -91,8 +92,9 @@ final class DirectoryCandidates implements Candidates {
     }
 
     @Override
-    public List<Folder> folders(ContainerRef container, List<String> prefixes) throws ObjectStoreException {
-        return folders.sum(container, prefixes);
+    public List<Folder> folders(ContainerRef container, List<String> prefixes, Set<Folder.Figure> figures)
+            throws ObjectStoreException {
+        return folders.sum(container, prefixes, figures);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.NamedFact;
 import io.spillway.policy.fact.Facts.TagFact;
+import io.spillway.policy.fact.Folder;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
@@ -292,10 +294,10 @@ class CandidateWalkTest {
         }
         assertThat(found).containsExactly("b/", "b0/", "𝄞/");
 
-        FolderScan.Sums first = file.read(reads -> reads.folders(found, "b/"));
+        FolderScan.Sums first = file.read(reads -> reads.folders(found, Set.of(Folder.Figure.SIZE), "b/"));
         FolderScan.Sums rest = file.read(reads -> RemoteCalls
                 .client(ContainerReads.class, request -> RemoteCalls.serve(ContainerReads.class, reads, request))
-                .folders(found, first.resume().orElseThrow()));
+                .folders(found, Set.of(Folder.Figure.SIZE), first.resume().orElseThrow()));
 
         assertThat(List.of(first.finished(), rest.finished())).containsExactly(0, 3);
         assertThat(Stream.concat(first.parts().stream(), rest.parts().stream()).map(part -> part.folder().size()))
