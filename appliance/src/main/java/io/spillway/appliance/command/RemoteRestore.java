@@ -7,15 +7,19 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.cloud.api.machine.RentedMachines.RestoreOrder;
 import io.spillway.cluster.api.account.CredentialsException;
+import io.spillway.cluster.api.account.CredentialsFile;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.tiering.TierException;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A restore that a rented machine is to run, checked here before anything is paid for. */
 record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
@@ -57,7 +61,13 @@ record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
 
     private static String read(String option, Path file) throws RefusedException {
         try {
+            if (option.equals("--credentials") && !Files.exists(file) && file.toString().contains("#")) {
+                return Base64.getEncoder().encodeToString(CredentialsFile.read(file).entrySet().stream()
+                        .map(Object::toString).collect(Collectors.joining("\n")).getBytes(UTF_8));
+            }
             return Base64.getEncoder().encodeToString(Files.readAllBytes(file));
+        } catch (CredentialsException e) {
+            throw new RefusedException(String.valueOf(e.getMessage()));
         } catch (IOException _) {
             // The value may be the key itself, which is not to be repeated.
             throw new RefusedException("what " + option + " names is no readable file");

@@ -73,9 +73,10 @@ final class ConfigurationFile {
         }
     }
 
-    /** An unquoted word must not begin or end with a character that only looks like a blank or a quote. */
+    /** An unquoted word must not begin or end with a character that only looks like a blank or a quote. After a colon, it hides a key. */
     private String text(ScalarNode scalar) throws ConfigurationException {
-        Optional<String> odd = OddCharacters.around(scalar.getValue()).filter(_ -> scalar.isPlain());
+        Optional<String> odd = OddCharacters.around(scalar.getValue())
+                .or(() -> OddCharacters.asSeparator(scalar.getValue())).filter(_ -> scalar.isPlain());
         if (odd.isPresent()) {
             throw new ConfigurationException(at(scalar) + " has " + odd.get());
         }

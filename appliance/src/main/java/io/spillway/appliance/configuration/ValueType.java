@@ -30,12 +30,13 @@ record ValueType<T>(String name, Function<String, T> reader) {
     static final ValueType<Duration> DURATION = new ValueType<>("duration", ValueType::duration);
     static final ValueType<Path> PATH = new ValueType<>("path", ValueType::path);
     static final ValueType<Optional<Path>> FILE = optional(new ValueType<>("file", ValueType::path));
-    static final ValueType<Boolean> YES_OR_NO = new ValueType<>("yes or no", text -> switch (text) {
-        // YAML itself turns yes and no into these.
-        case "yes", "true" -> true;
-        case "no", "false" -> false;
-        default -> throw new IllegalArgumentException("write yes or no");
-    });
+    static final ValueType<Boolean> YES_OR_NO = new ValueType<>("yes or no",
+            text -> switch (text.toLowerCase(Locale.ROOT)) {
+                // The spellings of YAML 1.1, which Ansible and Helm write.
+                case "yes", "true", "on", "y" -> true;
+                case "no", "false", "off", "n" -> false;
+                default -> throw new IllegalArgumentException("write yes or no");
+            });
     static final ValueType<String> HOST = text("host or host:port",
             "([A-Za-z0-9.-]{1,253}|\\[[0-9a-fA-F:]+])(:\\d{1,5})?",
             "write a host, such as api.example.com or 10.0.0.7:8080");

@@ -35,10 +35,10 @@ final class SettingValues {
 
     static boolean flag(Map<String, String> settings, String key) throws InvalidSetting {
         String text = settings.getOrDefault(key, "false");
-        if (!text.matches("true|false|on|off")) {
+        if (!text.matches("(?i)true|false|on|off|yes|no")) {
             throw new InvalidSetting(key, "write true or false");
         }
-        return text.matches("true|on");
+        return text.matches("(?i)true|on|yes");
     }
 
     static List<String> list(Map<String, String> settings, String key) {

@@ -19,6 +19,7 @@ import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cloud.api.provider.InvalidTargetException;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cloud.api.provider.TargetProvider;
+import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.CredentialsFile;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
@@ -115,11 +116,12 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
         // An empty list would mean "as before".
         settings.replace(TargetRequest.ACCOUNTS, "none", ",");
         Map<String, Secret> credentials = new HashMap<>();
-        CredentialsFile.parse(wanted.getOrDefault("credentials", "")).forEach((key, value) -> {
-            if (!value.isEmpty()) {
-                credentials.put(key, new Secret(value));
-            }
-        });
+        try {
+            CredentialsFile.parse(wanted.getOrDefault("credentials", ""))
+                    .forEach((key, value) -> credentials.put(key, new Secret(value)));
+        } catch (CredentialsException e) {
+            throw new InvalidSetting("credentials", String.valueOf(e.getMessage()));
+        }
         return new TargetRequest(name, SettingValues.required(wanted, "type"), settings, credentials);
     }
 

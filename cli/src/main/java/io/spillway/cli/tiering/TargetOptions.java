@@ -40,8 +40,7 @@ public final class TargetOptions {
     @Option(names = "--region", paramLabel = "REGION", description = "The region of an s3 bucket (default: the one that the service names, else us-east-1).")
     private Optional<String> region = Optional.empty();
 
-    @Option(names = "--credentials", paramLabel = "FILE", description = "A file with lines NAME = VALUE under [default]: aws_access_key_id and aws_secret_access_key for s3,"
-            + " applicationKeyId and applicationKey for b2. It is read once and stored encrypted.")
+    @Option(names = "--credentials", paramLabel = "FILE", description = "A file with the key of an s3 or b2 target: INI, CSV or JSON. FILE#NAME selects a profile. It is read once and stored encrypted.")
     private Optional<Path> credentials = Optional.empty();
 
     @Option(names = "--aws-profile", paramLabel = "NAME", description = "Take credentials from this profile in the AWS files of the appliance's user, and renew them: a role, SSO, aws login or a credential process.")

@@ -12,6 +12,8 @@ public final class OddCharacters {
     private static final Pattern ODD = Pattern
             .compile("[\\p{Z}\\p{Cf}\u2018-\u201f\u2010-\u2015\u2212\uff01-\uff5e&&[^ ]]");
 
+    private static final Pattern SEPARATOR = Pattern.compile("^(?:(?:[\\w.-]++:|-)[\\p{Z}\\p{Cf}]|[\\w.-]++\uff1a)");
+
     private OddCharacters() {}
 
     /** The problem, with the odd character of its line if there is one: that is the likelier cause, and cannot be seen. */
@@ -43,6 +45,11 @@ public final class OddCharacters {
                 : Stream.of(word.codePointAt(0), word.codePointBefore(word.length()))
                         .filter(point -> ODD.matcher(Character.toString(point)).matches()).findFirst()
                         .map(point -> name(point) + "; " + remedy(point));
+    }
+
+    /** An odd character in place of the colon or blank of {@code key: value} or {@code - item}, which makes one word of the line. */
+    public static Optional<String> asSeparator(String word) {
+        return SEPARATOR.matcher(word).results().findFirst().flatMap(start -> around(start.group()));
     }
 
     private static String name(int point) {

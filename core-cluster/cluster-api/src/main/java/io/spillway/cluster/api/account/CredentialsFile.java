@@ -1,57 +1,177 @@
 package io.spillway.cluster.api.account;
 
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** A file with the credentials of a target, in INI form: what stands under {@code [default]}, or before any section. */
+import io.spillway.cluster.api.account.CredentialsSyntax.Profile;
+import io.spillway.cluster.api.text.TextFile;
+
+/**
+ * Reads credentials in the forms that consoles and tools write, for every command. The result has the names of AWS's and Backblaze's
+ * own files, and the parts of a key always come from one profile. No message repeats a value.
+ */
 public final class CredentialsFile {
-    /** Such files have some lines. */
-    private static final long MOST_BYTES = 64 << 10;
+    /** The address that a file of MinIO, rclone or s3cmd gives for its key. */
+    public static final String SERVICE = "service";
+    private static final String DEFAULT = "default";
+    private static final Spelling S3 = new Spelling("aws_access_key_id", "aws_secret_access_key");
+    private static final Spelling B2 = new Spelling("applicationKeyId", "applicationKey");
+    private static final String TOKEN = "aws_session_token";
+    private static final List<Spelling> OF_S3 = List.of(S3, new Spelling("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"),
+            new Spelling("Access key ID", "Secret access key"), new Spelling("AccessKeyId", "SecretAccessKey"),
+            new Spelling("AWSAccessKeyId", "AWSSecretKey"), new Spelling("access_key_id", "secret_access_key"),
+            new Spelling("accessKey", "secretKey"), new Spelling("access_key", "secret_key"),
+            new Spelling("Access Key", "Secret Key"),
+            new Spelling("Key ID", "Secret key"), new Spelling("MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD"),
+            new Spelling("MINIO_ACCESS_KEY", "MINIO_SECRET_KEY"));
+    private static final List<Spelling> OF_B2 = List.of(B2, new Spelling("keyID", "applicationKey"),
+            new Spelling("B2_APPLICATION_KEY_ID", "B2_APPLICATION_KEY"));
+    private static final Map<String, List<String>> SETTINGS = Map.of("region",
+            List.of("region", "aws_region", "aws_default_region"),
+            SERVICE, List.of(SERVICE, "url", "endpoint", "host_base"), "proxy_user", List.of("proxy_user"),
+            "proxy_password", List.of("proxy_password"));
+
+    /** What one maker calls the two parts of a key. */
+    private record Spelling(String id, String secret) {}
 
     private CredentialsFile() {}
 
     /**
-     * The values by name.
+     * The values of the profile called default, or of the only one with a key.
      *
-     * @throws CredentialsException if the file cannot be read or has no such values; its text is never repeated
+     * @param file may end in {@code #NAME} to select a profile
      */
     public static Map<String, String> read(Path file) throws CredentialsException {
+        String given = file.toString();
+        int hash = Files.exists(file) ? -1 : given.lastIndexOf('#');
+        Path path = hash < 0 ? file : Path.of(given.substring(0, hash));
+        String subject = "the credentials file " + path;
+        if (Files.isDirectory(path)) {
+            throw new CredentialsException(subject + " is a folder");
+        }
         try {
-            if (Files.isDirectory(file)) {
-                throw new CredentialsException("the credentials file " + file + " is a folder");
-            }
-            if (Files.size(file) > MOST_BYTES) {
-                throw new CredentialsException("the credentials file " + file + " is far too large to be one");
-            }
-            Map<String, String> values = IniFile.section(Files.readString(file), IniFile.DEFAULT);
-            if (values.isEmpty()) {
-                throw new CredentialsException("the credentials file " + file + " has nothing under [" + IniFile.DEFAULT
-                        + "]; write a line NAME = VALUE for each");
-            }
-            return values;
-        } catch (NoSuchFileException e) {
-            throw new CredentialsException("there is no credentials file " + file, e);
-        } catch (IOException e) {
-            throw new CredentialsException("the credentials file " + file + " cannot be read: " + e, e);
+            return parse(TextFile.read(path, "credentials file"), hash < 0 ? DEFAULT : given.substring(hash + 1),
+                    subject);
+        } catch (TextFile.UnreadableException e) {
+            throw new CredentialsException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** The values of such a file's text. */
-    public static Map<String, String> parse(String text) {
-        return IniFile.section(text, IniFile.DEFAULT);
+    /** As {@link #read}, for a command that needs an S3 key. Backblaze's keys are S3 keys too. */
+    public static Map<String, String> readS3(Path file) throws CredentialsException {
+        Map<String, String> values = new HashMap<>(read(file));
+        if (!values.containsKey(S3.id()) && !values.containsKey(B2.id())) {
+            throw noKey("the credentials file " + file, "no access key");
+        }
+        values.computeIfAbsent(S3.id(), _ -> values.get(B2.id()));
+        values.computeIfAbsent(S3.secret(), _ -> values.get(B2.secret()));
+        return values;
     }
 
-    /**
-     * As much of the INI form as credentials files use: sections, {@code key = value}, comments on lines of their own. What
-     * stands before any section belongs to the one called default.
-     */
-    public static final class IniFile {
-        public static final String DEFAULT = "default";
+    /** The values of such a file's text; none for an empty text. */
+    public static Map<String, String> parse(String text) throws CredentialsException {
+        return text.isBlank() ? Map.of() : parse(text, DEFAULT, "the text of the credentials");
+    }
 
+    private static Map<String, String> parse(String text, String wanted, String subject) throws CredentialsException {
+        List<Profile> all = CredentialsSyntax.profiles(text, subject);
+        List<Profile> keyed = all.stream().filter(CredentialsFile::hasKey).toList();
+        String name = all.stream().anyMatch(profile -> profile.name().equals(wanted))
+                ? wanted
+                : all.stream().map(Profile::name).filter(wanted::equalsIgnoreCase).findFirst().orElse(wanted);
+        List<Profile> chosen = all.stream().filter(profile -> !profile.fields().isEmpty()
+                && (profile.name().equals(name) || (profile.name().isEmpty() && wanted.equals(DEFAULT)))).toList();
+        if (chosen.isEmpty() && keyed.size() == 1 && wanted.equals(DEFAULT)) {
+            chosen = keyed;
+        }
+        Map<String, String> values = new HashMap<>();
+        for (Profile profile : chosen) {
+            SETTINGS.forEach((setting, names) -> find(profile, names.stream())
+                    .ifPresent(field -> values.put(setting, field.getValue())));
+        }
+        Optional<Profile> last = chosen.reversed().stream().filter(keyed::contains).findFirst();
+        if (last.isPresent()) {
+            values.putAll(key(last.get(), subject));
+        } else if (!keyed.isEmpty() && !values.containsKey("proxy_user")) {
+            throw new CredentialsException(
+                    subject + " has no key for the profile \"" + wanted + "\"; append one of these to the file's name: "
+                            + keyed.stream().map(profile -> "#" + (profile.name().isEmpty() ? DEFAULT : profile.name()))
+                                    .limit(20).collect(Collectors.joining(", ")));
+        } else if (chosen.stream()
+                .anyMatch(profile -> find(profile,
+                        Stream.of("role_arn", "sso_session", "sso_start_url", "credential_process")).isPresent())
+                && !values.containsKey("proxy_user")) {
+            throw new CredentialsException(subject
+                    + " describes a login, not a key; save the output of \"aws configure export-credentials\" and name that file");
+        } else if (values.isEmpty()) {
+            throw noKey(subject, text.contains("[") ? "nothing under [" + wanted + "] that is a key" : "no access key");
+        }
+        return values;
+    }
+
+    private static CredentialsException noKey(String subject, String lack) {
+        return new CredentialsException(subject + " has " + lack
+                + "; name the CSV or JSON file that the console offers for a new access key, or write the lines "
+                + S3.id() + " = ... and " + S3.secret() + " = ... (for B2, " + B2.id() + " and " + B2.secret() + ")");
+    }
+
+    private static Stream<Spelling> spellings() {
+        return Stream.concat(OF_S3.stream(), OF_B2.stream());
+    }
+
+    private static boolean hasKey(Profile profile) {
+        return find(profile, spellings().flatMap(spelling -> Stream.of(spelling.id(), spelling.secret()))).isPresent();
+    }
+
+    private static Map<String, String> key(Profile profile, String subject) throws CredentialsException {
+        Map<String, String> key = new HashMap<>();
+        for (List<Spelling> family : List.of(OF_S3, OF_B2)) {
+            for (Spelling spelling : family.reversed()) {
+                find(profile, Stream.of(spelling.id()))
+                        .ifPresent(id -> find(profile, Stream.of(spelling.secret())).ifPresent(
+                                secret -> key.putAll(Map.of(family.getFirst().id(), id.getValue(),
+                                        family.getFirst().secret(), secret.getValue()))));
+            }
+        }
+        if (key.isEmpty()) {
+            throw incomplete(profile, subject);
+        }
+        find(profile, Stream.of(TOKEN, "SessionToken", "aws_security_token", "access_token"))
+                .ifPresent(token -> key.put(TOKEN, token.getValue()));
+        return key;
+    }
+
+    private static CredentialsException incomplete(Profile profile, String subject) {
+        List<Map.Entry<String, String>> partners = spellings()
+                .flatMap(one -> Stream.of(Map.entry(one.id(), one.secret()), Map.entry(one.secret(), one.id())))
+                .toList();
+        String present = find(profile, partners.stream().map(Map.Entry::getKey)).orElseThrow().getKey();
+        String absent = partners.stream().filter(pair -> folded(pair.getKey()).equals(folded(present)))
+                .min(Comparator.comparing(pair -> !pair.getKey().equals(present))).orElseThrow().getValue();
+        return new CredentialsException("%s has \"%s\" but no \"%s\"%s; %s".formatted(subject, present, absent,
+                profile.name().matches("\\d*") ? "" : " under " + profile.name(), profile.remedy().formatted(absent)));
+    }
+
+    /** The first of these fields that is not empty, whatever its letter case and separators. */
+    private static Optional<Map.Entry<String, String>> find(Profile profile, Stream<String> names) {
+        return names.map(CredentialsFile::folded).flatMap(name -> profile.fields().entrySet().stream()
+                .filter(field -> folded(field.getKey()).equals(name) && !field.getValue().isEmpty())).findFirst();
+    }
+
+    private static String folded(String name) {
+        return name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "").replace(" ", "");
+    }
+
+    /** The exact form in which an appliance stores its root key, whose secret may begin and end with quotes. */
+    public static final class IniFile {
         private IniFile() {}
 
         public static Map<String, String> section(String text, String name) {

@@ -1,0 +1,133 @@
+package io.spillway.cluster.api.account;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+
+/** Splits the text of a credentials file into profiles. No message repeats any of the text. */
+final class CredentialsSyntax {
+    private static final Pattern SECTION = Pattern.compile("\\[\\s*(?:profile\\s+)?([^\\]]*).*");
+    private static final Pattern LINE = Pattern
+            .compile("(?i)(?:(?:export|set)\\s+|\\$env:)?(\\w[\\w .-]*+)\\s*[=:](.*)");
+    private static final Pattern QUOTED = Pattern
+            .compile("(?:\"([^\"]*)\"|'([^']*)'|\u201c([^\u201d]*)\u201d)\\s*(?:[#;].*)?");
+    private static final Pattern CELL = Pattern.compile("\\G\\s*+(?:\"((?:[^\"]|\"\")*+)\"|([^,;]*+))[,;]");
+    private static final Pattern CSV_HEAD = Pattern.compile("(?i)(?=.*key)[\\w \"]++[,;][\\w \",;-]++");
+    private static final int MAX_DEPTH = 8;
+
+    /**
+     * Fields that belong together.
+     *
+     * @param name empty for those before any section
+     * @param remedy for a missing field, with a place for its name
+     */
+    record Profile(String name, Map<String, String> fields, String remedy) {
+        Profile(String name, String remedy) {
+            this(name, new LinkedHashMap<>(), remedy);
+        }
+    }
+
+    private CredentialsSyntax() {}
+
+    static List<Profile> profiles(String content, String subject) throws CredentialsException {
+        String text = content.replace("\ufeff", "").replace('\u00a0', ' ').strip();
+        List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+        if (text.matches("(?s)(\\[\\s*)?\\{.*")) {
+            return json(text, subject);
+        }
+        return !lines.isEmpty() && CSV_HEAD.matcher(lines.getFirst()).matches() ? csv(lines) : ini(lines);
+    }
+
+    /** Also the lines of a shell script, and those that a console shows as NAME: VALUE. */
+    private static List<Profile> ini(List<String> lines) {
+        String remedy = "add the line %s = ...";
+        List<Profile> profiles = new ArrayList<>(List.of(new Profile("", remedy)));
+        for (String line : lines) {
+            Matcher section = SECTION.matcher(line);
+            Matcher field = LINE.matcher(line);
+            if (section.matches()) {
+                profiles.add(new Profile(section.group(1).strip(), remedy));
+            } else if (field.matches()) {
+                String name = field.group(1).strip();
+                String value = field.group(2).strip();
+                // People choose this one themselves, so it may hold quotes and " #".
+                profiles.getLast().fields().put(name, name.equals("proxy_password") ? value : bare(value));
+            }
+        }
+        return profiles;
+    }
+
+    private static String bare(String value) {
+        Matcher quoted = QUOTED.matcher(value);
+        return quoted.matches()
+                ? quoted.replaceFirst("$1$2$3")
+                : value.replaceFirst("(\\s[#;]|^[#;]\\s).*", "").strip();
+    }
+
+    /** Each row is a profile, named after its user or else its number. */
+    private static List<Profile> csv(List<String> lines) {
+        List<String> columns = cells(lines.getFirst());
+        List<Profile> profiles = new ArrayList<>();
+        for (int row = 1; row < lines.size(); row++) {
+            List<String> cells = cells(lines.get(row));
+            Profile profile = new Profile(
+                    columns.getFirst().equalsIgnoreCase("User name") && !cells.isEmpty()
+                            ? cells.getFirst()
+                            : Integer.toString(row),
+                    "a console fills the column \"%s\" only for a new key, so create one and download its CSV file");
+            for (int i = 0; i < Math.min(columns.size(), cells.size()); i++) {
+                profile.fields().put(columns.get(i), cells.get(i));
+            }
+            profiles.add(profile);
+        }
+        return profiles;
+    }
+
+    private static List<String> cells(String line) {
+        return CELL.matcher(line + ",").results()
+                .map(cell -> cell.group(1) == null ? cell.group(2).strip() : cell.group(1).replace("\"\"", "\""))
+                .toList();
+    }
+
+    /** Each object is a profile, named after the field that holds it or else its number in a list. */
+    private static List<Profile> json(String text, String subject) throws CredentialsException {
+        List<Profile> profiles = new ArrayList<>();
+        Deque<Profile> open = new ArrayDeque<>();
+        try (JsonParser json = JsonFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build()).build()
+                .createParser(text)) {
+            for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+                if (token == JsonToken.START_OBJECT) {
+                    open.push(new Profile(
+                            Objects.requireNonNullElse(json.currentName(), Integer.toString(profiles.size() + 1)),
+                            "add the field \"%s\", or create a new key and save its JSON"));
+                    profiles.add(open.element());
+                } else if (token == JsonToken.END_OBJECT) {
+                    open.pop();
+                } else if (token == JsonToken.VALUE_STRING && json.getParsingContext().inObject()) {
+                    open.element().fields().put(json.currentName(), json.getText());
+                }
+            }
+            return profiles;
+        } catch (IOException e) {
+            throw new CredentialsException(subject + " is not valid JSON"
+                    + (e instanceof JsonProcessingException syntax && syntax.getLocation() != null
+                            ? " in line " + syntax.getLocation().getLineNr()
+                            : "")
+                    + "; check its quotes, commas and braces");
+        }
+    }
+}
