@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** The actions and condition keys that a policy may name. A mistyped one would silently disable a Deny. */
 final class Vocabulary {
     /** Each exists with Get and with Put. */
@@ -28,13 +29,15 @@ final class Vocabulary {
             .of(words("s3:get", SETTINGS), words("s3:put", SETTINGS), words("s3:", OTHER_ACTIONS))
             .flatMap(words -> words).toList();
 
-    /** The last two lines describe AWS itself. Requests here lack them, as do those that reach S3 from outside AWS. */
+    /** The keys from CalledVia on describe AWS itself. Requests here lack them, as do those that reach S3 from outside AWS. */
     private static final String GLOBAL_KEYS = """
             CurrentTime EpochTime FederatedProvider PrincipalAccount PrincipalArn PrincipalTag/ PrincipalType Referer
             RequestedRegion ResourceAccount SecureTransport SourceIp TokenIssueTime UserAgent userid username
             PrincipalIsAWSService ViaAWSService SourceAccount SourceArn
             CalledVia MultiFactorAuthAge MultiFactorAuthPresent PrincipalOrgID PrincipalOrgPaths
-            SourceVpc SourceVpce VpcSourceIp""";
+            SourceVpc SourceVpce VpcSourceIp SourceVpcArn VpceAccount VpceOrgID VpceOrgPaths ResourceOrgID ResourceOrgPaths
+            SourceOrgID SourceOrgPaths SourceOwner SourceIdentity CalledViaFirst CalledViaLast PrincipalServiceName
+            PrincipalServiceNamesList AssumedRoot Ec2InstanceSourceVpc Ec2InstanceSourcePrivateIPv4""";
     private static final String S3_KEYS = """
             authType delimiter ExistingObjectTag/ if-match if-none-match max-keys ObjectCreationOperation
             object-lock-legal-hold object-lock-mode object-lock-remaining-retention-days object-lock-retain-until-date
@@ -42,7 +45,8 @@ final class Vocabulary {
             x-amz-acl x-amz-content-sha256 x-amz-copy-source x-amz-grant-full-control x-amz-grant-read
             x-amz-grant-read-acp x-amz-grant-write x-amz-grant-write-acp x-amz-metadata-directive
             x-amz-object-ownership x-amz-server-side-encryption x-amz-server-side-encryption-aws-kms-key-id
-            x-amz-server-side-encryption-customer-algorithm x-amz-storage-class x-amz-website-redirect-location""";
+            x-amz-server-side-encryption-customer-algorithm x-amz-storage-class x-amz-website-redirect-location
+            TlsVersion AccessGrantsInstanceArn AccessPointNetworkOrigin DataAccessPointAccount DataAccessPointArn""";
     private static final Set<String> KEYS = Stream.concat(words("aws:", GLOBAL_KEYS), words("s3:", S3_KEYS))
             .collect(Collectors.toUnmodifiableSet());
 

@@ -154,6 +154,18 @@ class BadRequestsTest {
     }
 
     @Test
+    void whatHeadAnswersIsAcceptedInAWrite() throws IOException {
+        String disposition = "attachment; filename=\u00c3\u009cbersicht";
+        String encoded = "=?UTF-8?B?" + "w7zDvMO8".repeat(300) + "?=";
+        RawConnection.exchange(gateway, new RawRequest("PUT", "/bucket/again")
+                .header("content-disposition", "attachment; filename=\u00dcbersicht").header("x-amz-meta-a", encoded)
+                .body("x"));
+
+        assertThat(RawConnection.exchange(gateway, new RawRequest("GET", "/bucket/again")).headers())
+                .containsEntry("content-disposition", disposition).containsEntry("x-amz-meta-a", encoded);
+    }
+
+    @Test
     void misdirectedRequestsAndTheOrderOfChecks() throws IOException {
         assertError(new RawRequest("DELETE", "/absent/k?uploadId=x"), 404, "NoSuchBucket");
         assertError(new RawRequest("DELETE", "/bucket/k?uploadId=x"), 404, "NoSuchUpload");

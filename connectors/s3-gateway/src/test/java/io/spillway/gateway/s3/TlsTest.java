@@ -111,4 +111,21 @@ class TlsTest {
             assertThatThrownBy(socket::startHandshake).isInstanceOf(IOException.class);
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void aPolicySeesTheVersionOfTls(String protocol) throws Exception {
+        try (RawConnection connection = new RawConnection(connect(protocol))) {
+            connection.send(new RawRequest("PUT", "/bucket").bytes()).answer();
+            assertThat(connection.send(new RawRequest("PUT", "/bucket?policy=")
+                    .body("""
+                            {"Statement": {"Effect": "Deny", "Principal": "*", "Action": "s3:*", "Resource": "arn:aws:s3:::bucket/*",
+                              "Condition": {"NumericLessThan": {"s3:TlsVersion": 1.3}, "Null": {"aws:ResourceOrgID": true}}}}
+                            """)
+                    .bytes()).answer(false).status()).isEqualTo(204);
+
+            assertThat(connection.send(new RawRequest("PUT", "/bucket/k").body("x").bytes()).answer().status())
+                    .isEqualTo(protocol.equals("TLSv1.3") ? 200 : 403);
+        }
+    }
 }

@@ -51,6 +51,11 @@ public final class S3Access {
             keys.add("aws:EpochTime", time.getEpochSecond());
             keys.add("aws:SourceIp", client.getHostAddress());
             keys.add("aws:SecureTransport", secure);
+            if (secure) {
+                // A relayed client has at least the oldest version that any port accepts.
+                keys.add("s3:TlsVersion",
+                        headers.tlsVersion().filter(_ -> RelayedClient.of(headers).isEmpty()).orElse("1.2"));
+            }
             keys.add("aws:RequestedRegion", region);
             headers.get("referer").ifPresent(value -> keys.add("aws:Referer", value));
             headers.get("user-agent").ifPresent(value -> keys.add("aws:UserAgent", value));

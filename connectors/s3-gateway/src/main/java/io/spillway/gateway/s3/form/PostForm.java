@@ -29,6 +29,7 @@ import io.spillway.gateway.s3.request.RequestHead;
 import io.spillway.gateway.s3.request.ResourcePath;
 import io.spillway.gateway.s3.tagging.TagRules;
 import io.spillway.gateway.s3.xml.XmlOutput;
+
 /** A form whose signature and policy hold. Reading it yields the file, within the policy's size limits. */
 public final class PostForm implements BodyReader {
     private static final Pattern HEADER_FIELDS = Pattern.compile(
@@ -170,7 +171,7 @@ public final class PostForm implements BodyReader {
         }
         // The file's length is unknown until its closing boundary.
         headers.put("transfer-encoding", "chunked");
-        return new Headers(headers.entrySet());
+        return new Headers(headers.entrySet(), post.headers().tlsVersion());
     }
 
     private BodyException wrongSize(S3ErrorCode code, String relation, String element, long limit) {

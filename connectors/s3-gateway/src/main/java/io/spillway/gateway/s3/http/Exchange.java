@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.ssl.SslHandler;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.request.Headers;
@@ -64,6 +65,8 @@ record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequ
     RequestHead head(String target) throws S3Exception {
         List<Map.Entry<String, String>> entries = new ArrayList<>(request.headers().size());
         request.headers().forEach(entries::add);
-        return RequestHead.parse(request.method().name(), target, new Headers(entries));
+        return RequestHead.parse(request.method().name(), target,
+                new Headers(entries, Optional.ofNullable(channel.pipeline().get(SslHandler.class))
+                        .map(tls -> tls.engine().getSession().getProtocol().replace("TLSv", ""))));
     }
 }

@@ -3,6 +3,7 @@ package io.spillway.gateway.s3.listing;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -16,6 +17,7 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.object.ObjectHeaders;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.xml.XmlOutput;
+
 /** The elements that {@code spillway-metadata=true} adds to a page of a listing. */
 record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) {
     /** Stands for the markup around a metadata entry when a page is measured. */
@@ -37,7 +39,8 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
             Stream<String> metadata = page.details().values().stream()
                     .flatMap(details -> details.stat().attributes().metadata().entrySet().stream())
                     .map(entry -> MARKUP + entry.getKey() + entry.getValue());
-            if (limit <= 1 || !PageSize.isTooLong(Stream.concat(keys, metadata), encoding)) {
+            Stream<String> types = page.details().values().stream().flatMap(details -> typeIfEmpty(details).stream());
+            if (limit <= 1 || !PageSize.isTooLong(Stream.concat(keys, Stream.concat(metadata, types)), encoding)) {
                 return new ListedDetails(page, encoding);
             }
         }
@@ -46,6 +49,7 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
     void ofObject(XmlOutput xml, String key) {
         Details details = page.details().get(key);
         if (details != null) {
+            xml.element("ContentType", typeIfEmpty(details).map(encoding::apply));
             xml.element("Place", details.place().name().toLowerCase(Locale.ROOT)).open("Metadata");
             details.stat().attributes().metadata().forEach((name, value) -> xml.open("Entry")
                     .element("Name", encoding.apply(name)).element("Value", encoding.apply(value)).close());
@@ -64,5 +68,11 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
             }
             xml.close();
         }
+    }
+
+    /** It tells a directory marker from an empty file. */
+    private static Optional<String> typeIfEmpty(Details details) {
+        return Optional.ofNullable(details.stat().attributes().headers().get("content-type"))
+                .filter(_ -> details.stat().size() == 0 && !details.stat().ref().key().value().endsWith("/"));
     }
 }

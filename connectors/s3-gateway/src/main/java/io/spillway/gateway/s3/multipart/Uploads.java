@@ -55,7 +55,7 @@ public final class Uploads {
         Checksum.Kind kind = UploadParameters.kind(algorithm, type);
         Set<ChecksumAlgorithm> kept = algorithm.stream().collect(Collectors.toSet());
         PutRequest request = new PutRequest(call.bucket(), call.key(),
-                classes.remembered(call, RequestAttributes.of(call.headers())),
+                classes.remembered(call, RequestAttributes.of(call, store)),
                 TagRules.ofNewObject(call.headers()), kept,
                 RequestAttributes.storagePolicy(call.headers()), WriteCondition.ALWAYS,
                 LockRules.ofNewObject(call.headers()));

@@ -83,13 +83,13 @@ public final class CopyObject {
 
     private static Optional<ObjectAttributes> replacement(S3Call call, ObjectAttributes source) throws S3Exception {
         if (RequestAttributes.replaces(call.headers(), RequestAttributes.METADATA_DIRECTIVE)) {
-            return Optional.of(RequestAttributes.of(call.headers()));
+            return Optional.of(RequestAttributes.of(call.headers(), source));
         }
         // A copy never inherits a website redirect.
         String redirect = RequestAttributes.WEBSITE_REDIRECT;
         Map<String, String> headers = new HashMap<>(source.headers());
         if (call.headers().has(redirect)) {
-            headers.put(redirect, RequestAttributes.of(call.headers()).headers().getOrDefault(redirect, ""));
+            headers.put(redirect, RequestAttributes.of(call.headers(), source).headers().getOrDefault(redirect, ""));
         } else if (headers.remove(redirect) == null) {
             return Optional.empty();
         }

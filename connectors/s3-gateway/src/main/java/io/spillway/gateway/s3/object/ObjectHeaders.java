@@ -95,7 +95,7 @@ public final class ObjectHeaders {
     }
 
     /** A value of user metadata as S3 answers it: what is not ASCII is encoded as RFC 2047 says. */
-    private static String mailSafe(String value) {
+    static String mailSafe(String value) {
         if (RequestAttributes.isAscii(value)) {
             return value;
         }

@@ -11,10 +11,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.object.ObjectReader;
+import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.text.EncodedWords;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.request.Headers;
 
 /** What a request says of the object that it makes. */
@@ -26,12 +31,33 @@ public final class RequestAttributes {
             "content-encoding", "content-language", "expires");
     /** S3's limit on the bytes of all names and values of user metadata together. */
     private static final int MAX_METADATA_BYTES = 2048;
+    /** As much as the headers of a request can hold. */
+    private static final int MAX_IMPORTED_BYTES = 16 << 10;
     private static final String STORAGE_POLICY = "x-spillway-storage-policy";
 
     private RequestAttributes() {}
 
-    public static ObjectAttributes of(Headers headers) throws S3Exception {
-        return new ObjectAttributes(contentHeaders(headers), metadata(headers));
+    /** Of a write to the call's key. The object there is read only if the request exceeds what S3 allows. */
+    public static ObjectAttributes of(S3Call call, ObjectReader objects) throws S3Exception, ObjectStoreException {
+        try {
+            return of(call.headers(), ObjectAttributes.NONE);
+        } catch (S3Exception e) {
+            // The write is not authorised yet, so other accounts learn nothing about the object.
+            if (call.request().principal().isAnonymous() || !call.account().equals(call.owner())) {
+                throw e;
+            }
+            try {
+                return of(call.headers(),
+                        objects.stat(call.internal(), ObjectRef.current(call.bucket(), call.key())).attributes());
+            } catch (ObjectStoreException _) {
+                throw e;
+            }
+        }
+    }
+
+    /** @param former of the object that is rewritten. If an import has brought more than S3 allows, the rewrite may keep it */
+    static ObjectAttributes of(Headers headers, ObjectAttributes former) throws S3Exception {
+        return new ObjectAttributes(contentHeaders(headers, former), withinLimit(metadata(headers), former));
     }
 
     /** The storage policy asked for. */
@@ -68,7 +94,7 @@ public final class RequestAttributes {
         }
     }
 
-    private static Map<String, String> contentHeaders(Headers headers) throws S3Exception {
+    private static Map<String, String> contentHeaders(Headers headers, ObjectAttributes former) throws S3Exception {
         Map<String, String> kept = new TreeMap<>();
         for (String name : CONTENT_HEADERS) {
             String value = headers.get(name).orElse("");
@@ -76,15 +102,17 @@ public final class RequestAttributes {
                 value = withoutAwsChunked(value);
             }
             if (!value.isEmpty()) {
-                kept.put(name, requireAscii(name, value));
+                kept.put(name, requireBytes(name, value));
             }
         }
         Optional<String> redirect = headers.single(WEBSITE_REDIRECT);
         if (redirect.isPresent()) {
-            if (!redirect.get().matches("(/|https?://)[ -~]*") || redirect.get().length() > MAX_METADATA_BYTES) {
+            if (!redirect.get().equals(former.headers().get(WEBSITE_REDIRECT))
+                    && (!redirect.get().matches("(/|https?://)[ -~\\x80-\\xff]*")
+                            || redirect.get().length() > MAX_METADATA_BYTES)) {
                 throw new S3Exception(S3ErrorCode.INVALID_REDIRECT_LOCATION,
                         "The website redirect location must have a prefix of 'http://' or 'https://' or '/',"
-                                + " and at most 2 KiB of ASCII.");
+                                + " and at most 2 KiB.");
             }
             kept.put(WEBSITE_REDIRECT, redirect.get());
         }
@@ -98,10 +126,11 @@ public final class RequestAttributes {
                 .collect(Collectors.joining(",")).strip();
     }
 
-    private static String requireAscii(String name, String value) throws S3Exception {
-        if (!isAscii(value)) {
+    /** Bytes are kept as they come, as in MinIO and Ceph. Only a value from the query can hold anything else. */
+    private static String requireBytes(String name, String value) throws S3Exception {
+        if (value.chars().anyMatch(c -> c > 0xff)) {
             throw S3Exception.invalidArgument(name, "", "The header " + name
-                    + " holds bytes that are not ASCII; encode them as RFC 2047 or RFC 8187 says");
+                    + " holds characters that are not ASCII; encode them as RFC 2047 or RFC 8187 says");
         }
         return value;
     }
@@ -115,15 +144,24 @@ public final class RequestAttributes {
             }
             metadata.put(header.substring(METADATA.length()), utf8(header, headers.get(header).orElse("")));
         }
-        return withinLimit(metadata);
+        return metadata;
     }
 
-    static Map<String, String> withinLimit(Map<String, String> metadata) throws S3Exception {
+    /** A value counts as decoded, so that what HEAD has answered can be sent back. */
+    private static int size(Map<String, String> metadata) {
         int bytes = 0;
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
-            bytes += entry.getKey().length() + entry.getValue().getBytes(StandardCharsets.UTF_8).length;
+            String value = entry.getValue();
+            // Padding must not buy room.
+            bytes += entry.getKey().length()
+                    + EncodedWords.decode(value).filter(text -> ObjectHeaders.mailSafe(text).equals(value))
+                            .orElse(value).getBytes(StandardCharsets.UTF_8).length;
         }
-        if (bytes > MAX_METADATA_BYTES) {
+        return bytes;
+    }
+
+    static Map<String, String> withinLimit(Map<String, String> metadata, ObjectAttributes former) throws S3Exception {
+        if (size(metadata) > (size(former.metadata()) > MAX_METADATA_BYTES ? MAX_IMPORTED_BYTES : MAX_METADATA_BYTES)) {
             throw new S3Exception(S3ErrorCode.METADATA_TOO_LARGE,
                     "Your metadata headers exceed the maximum allowed metadata size")
                     .detail("MaxSizeAllowed", Integer.toString(MAX_METADATA_BYTES));

@@ -13,6 +13,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
+
 /** Changes an object's user metadata in place; see docs/formats/file-extensions.md. */
 public final class UpdateMetadata {
     private final FileOperations store;
@@ -31,7 +32,8 @@ public final class UpdateMetadata {
             Map<String, String> metadata = new HashMap<>(replaces ? Map.of() : current.attributes().metadata());
             removed.forEach(metadata::remove);
             metadata.putAll(given);
-            return new ObjectAttributes(current.attributes().headers(), RequestAttributes.withinLimit(metadata));
+            return new ObjectAttributes(current.attributes().headers(),
+                    RequestAttributes.withinLimit(metadata, current.attributes()));
         });
         return S3Response.of(200).with("etag", ObjectHeaders.quoted(updated.etag()));
     }

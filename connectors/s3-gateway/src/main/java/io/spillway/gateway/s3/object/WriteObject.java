@@ -6,8 +6,8 @@ import java.util.Set;
 
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.object.ObjectWriter;
 import io.spillway.cluster.api.object.ObjectWriter.Deletion;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.gateway.s3.body.ClientBody;
@@ -22,10 +22,10 @@ import io.spillway.gateway.s3.tagging.TagRules;
 
 /** PutObject and DeleteObject. */
 public final class WriteObject {
-    private final ObjectWriter objects;
+    private final ObjectStore objects;
     private final RequestedClass classes;
 
-    public WriteObject(ObjectWriter objects, RequestedClass classes) {
+    public WriteObject(ObjectStore objects, RequestedClass classes) {
         this.classes = classes;
         this.objects = objects;
     }
@@ -36,7 +36,7 @@ public final class WriteObject {
         Set<ChecksumAlgorithm> kept = body.announced().isEmpty() && named.isPresent()
                 ? Set.of(ChecksumNames.parse("x-amz-checksum-algorithm", named.get()))
                 : body.announced().map(Set::of).orElse(Set.of());
-        PutRequest request = new PutRequest(call.bucket(), call.key(), RequestAttributes.of(call.headers()),
+        PutRequest request = new PutRequest(call.bucket(), call.key(), RequestAttributes.of(call, objects),
                 TagRules.ofNewObject(call.headers()), kept,
                 RequestAttributes.storagePolicy(call.headers()), RequestAttributes.condition(call.headers()),
                 LockRules.ofNewObject(call.headers()));

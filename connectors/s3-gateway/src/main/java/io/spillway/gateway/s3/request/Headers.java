@@ -15,8 +15,14 @@ import io.spillway.gateway.s3.error.S3Exception;
 /** Headers of a request: names in lower case, values as ISO 8859-1 text, so that each char is one byte of the wire. */
 public final class Headers {
     private final TreeMap<String, List<String>> values = new TreeMap<>();
+    private final Optional<String> tlsVersion;
 
     public Headers(Collection<Map.Entry<String, String>> entries) {
+        this(entries, Optional.empty());
+    }
+
+    public Headers(Collection<Map.Entry<String, String>> entries, Optional<String> tlsVersion) {
+        this.tlsVersion = tlsVersion;
         for (Map.Entry<String, String> entry : entries) {
             values.computeIfAbsent(entry.getKey().toLowerCase(Locale.ROOT), _ -> new ArrayList<>(1))
                     .add(entry.getValue().strip());
@@ -25,7 +31,7 @@ public final class Headers {
 
     /** These headers, and others instead of any that have their names. */
     public Headers with(Map<String, String> others) {
-        Headers all = new Headers(others.entrySet());
+        Headers all = new Headers(others.entrySet(), tlsVersion);
         values.forEach(all.values::putIfAbsent);
         return all;
     }
@@ -33,6 +39,11 @@ public final class Headers {
     /** Whether a text is a token of RFC 9110, and so can name a header. */
     public static boolean isName(String text) {
         return text.matches("[\\w!#$%&'*+.^`|~-]+");
+    }
+
+    /** Of the connection on which they came, such as 1.3. */
+    public Optional<String> tlsVersion() {
+        return tlsVersion;
     }
 
     public SortedSet<String> names() {
