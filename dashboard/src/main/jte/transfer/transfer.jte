@@ -18,6 +18,7 @@
 <p><progress value="${job.progress().done().bytes()}" max="${Math.max(1, plan.bytes())}" aria-label="Bytes done"></progress> ${Words.count(job.progress().done().objects())} of ${Words.count(plan.objects(), "object")}; @if(job.report() != null)comparing the copy with its source.@elseif(busy && shown.activity().filter(one -> one.running()).isPresent())${shown.activity().get().progress()}.@else about ${Words.duration(Duration.ofSeconds(job.progress().secondsLeft()))} left.@endif</p>
 @endif
 @if(job.state().equals("ready"))
+@if(plan.locks() != null && !plan.warnings().contains(plan.locks()))<p class="notice warn">${plan.locks()}</p>@endif
 @for(var warning : plan.warnings())
 <p class="notice warn">${warning}</p>
 @endfor
@@ -27,7 +28,7 @@
 @if(job.state().equals("running"))
 <button hx-post="/transfers/${job.transfer()}/pause" hx-target="#answer">Pause</button>
 @elseif(!busy)
-<button class="main" hx-post="/transfers/${job.transfer()}/resume" hx-target="#answer">${job.state().equals("ready") ? "Start" : "Resume"}</button>
+<button class="main" hx-post="/transfers/${job.transfer()}/resume" hx-target="#answer" hx-confirm="${job.state().equals("ready") ? plan.locks() : null}">${job.state().equals("ready") ? "Start" : "Resume"}</button>
 @endif
 <button class="danger" hx-post="/transfers/${job.transfer()}/cancel" hx-target="#answer">Cancel</button>
 </div>
@@ -35,7 +36,7 @@
 @if(job.report() != null && job.state().equals("done"))
 <section>
 <h2>Report</h2>
-<p class="notice ${job.problems() > 0 ? "bad" : "good"}">${job.problems() > 0 ? "The copy is incomplete; see the findings below." : "The copy matches the source."}</p>
+<p class="notice ${job.problems() > 0 ? "bad" : "good"}">${job.problems() > 0 ? "The copy is incomplete; see the findings below." : Words.sentence(job.verdict()) + "."}</p>
 <dl class="facts">
 <div><dt>Copied</dt><dd>${job.progress().copied().toString()}</dd></div>
 @if(shown.activity().isPresent())<div><dt>Speed</dt><dd>${shown.activity().get().summary()}</dd></div>@endif

@@ -37,8 +37,8 @@
 <label>Source <input name="source" required autocomplete="off" placeholder="s3://old-bucket"></label>
 <label>Endpoint <input name="endpoint" type="url" autocomplete="off" placeholder="empty for AWS"></label>
 <label>Region <input name="region" autocomplete="off" placeholder="us-east-1"></label>
-<label>Access key ID <input name="aws_access_key_id" required autocomplete="off"></label>
-<label>Secret access key <input name="aws_secret_access_key" type="password" required autocomplete="new-password"></label>
+<label>Access key ID <input name="aws_access_key_id" autocomplete="off" placeholder="empty for a public bucket"></label>
+<label>Secret access key <input name="aws_secret_access_key" type="password" autocomplete="new-password"></label>
 <label>Private CA <textarea name="sourceCa" rows="1" placeholder="none, or PEM"></textarea></label>
 @else
 @if(folders.isEmpty())
@@ -52,7 +52,9 @@
 <label>Rate limit per second <input name="rate" autocomplete="off" placeholder="none, or 50MB"></label>
 <label>Exclude <input name="exclude" autocomplete="off" placeholder=".snapshot, *.tmp"></label>
 <label class="check"><input type="checkbox" name="overwrite" value="yes"> Overwrite newer data</label>
-@if(!form.equals("s3"))<label class="check"><input type="checkbox" name="checksum" value="yes"> Compare checksums</label>@endif
+<label class="check"><input type="checkbox" name="checksum" value="yes"> ${form.equals("s3") ? "Download twice what cannot be verified" : "Compare checksums"}</label>
+@if(form.equals("s3"))<label class="check"><input type="checkbox" name="opaqueEtags" value="yes"> Opaque ETags: the source's are not MD5s</label>@endif
+@if(!form.equals("export"))<label class="check"><input type="checkbox" name="retainFromMtime" value="yes"> Count default retention from the modification time</label>@endif
 @if(form.equals("folder"))<label class="check"><input type="checkbox" name="allFolders" value="yes"> Keep attributes of all folders</label>@endif
 </div></details>
 <div>@template.part.deed(visit = visit, needs = "operator", label = form.equals("export") ? "Plan export" : "Plan import", look = "main")</div>

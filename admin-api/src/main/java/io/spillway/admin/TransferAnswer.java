@@ -33,12 +33,13 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
      * What the source holds, and how much of it is {@code added} to the destination, {@code changed} or {@code unchanged} there. Of
      * what is copied, the policies in force would move {@code moves} and delete {@code expires} at their next run. The copy takes
      * about {@code seconds}, under the {@code assumption}. The command line asks before it starts a job with {@code warnings}.
+     * {@code locks} repeats the note or warning that says what will be locked, and until when; null if nothing will.
      */
     @Serdeable
     @JsonInclude(JsonInclude.Include.ALWAYS)
     public record Plan(long objects, long bytes, long deleteMarkers, Volume added, Volume changed, Volume unchanged,
             long seconds, double hours, String assumption, Volume moves, Volume expires, List<RuleEffect> rules,
-            long freeBytes, List<String> notes, List<String> warnings) {}
+            long freeBytes, List<String> notes, List<String> warnings, @Nullable String locks) {}
 
     /** What one rule would do on arrival: {@code move} objects to {@code target}, or {@code expire} them. */
     @Serdeable
@@ -57,13 +58,21 @@ public record TransferAnswer(String transfer, String kind, String source, @Nulla
     @Serdeable
     public record Report(Volume source, Volume identical, Volume different, Volume expired, Volume extra) {}
 
-    /** How many findings of one kind there are, and what happens to them. */
+    /** How many findings of one kind there are, and what happens to them. A {@code caveat} is not carried over or not verified. */
     @Serdeable
-    public record FindingCount(String kind, String outcome, boolean problem, long count) {}
+    public record FindingCount(String kind, String outcome, boolean problem, long count, boolean caveat) {}
 
     /** One file or key, by its name below the root of the transfer. */
     @Serdeable
     public record FindingAnswer(String kind, boolean problem, String name, String detail) {}
+
+    /** The result of a job that is done. */
+    public String verdict() {
+        return problems > 0
+                ? "the copy is incomplete"
+                : "the copy matches the source"
+                        + (findings.stream().anyMatch(FindingCount::caveat) ? ", except as noted below" : "");
+    }
 
     public boolean isOver() {
         return state.equals("done") || state.equals("failed") || state.equals("cancelled");

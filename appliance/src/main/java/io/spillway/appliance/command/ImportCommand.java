@@ -46,11 +46,17 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(names = "--region", paramLabel = "REGION", description = "The region of an S3 source (default: the credentials file's, or us-east-1).")
     private Optional<String> region = Optional.empty();
 
-    @Option(names = "--credentials", paramLabel = "FILE", description = "An AWS credentials file with read access to the S3 source.")
+    @Option(names = "--credentials", paramLabel = "FILE", description = "A file with an access key for the S3 source: INI, CSV or JSON. FILE#NAME selects a profile. A public bucket needs none.")
     private Optional<Path> credentials = Optional.empty();
 
     @Option(names = "--source-ca", paramLabel = "FILE", description = "PEM file with the private CA of an S3 source.")
     private Optional<Path> authorities = Optional.empty();
+
+    @Option(names = "--opaque-etags", description = "The ETags of the S3 source are not MD5s. Accept an object that contradicts its ETag if two downloads are equal.")
+    private boolean opaqueEtags;
+
+    @Option(names = "--retain-from-mtime", description = "Count the bucket's default retention from each object's modification time, not from the import.")
+    private boolean retainFromMtime;
 
     @Mixin
     private final TransferOptions transfer = new TransferOptions();
@@ -59,10 +65,21 @@ final class ImportCommand extends ConsoleCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Map<String, Object> request = transfer.request(destination);
         request.putAll(Map.of("source", source, "allFolders", allFolders));
+        if (opaqueEtags) {
+            request.put("opaqueEtags", true);
+        }
+        if (retainFromMtime) {
+            request.put("retainFromMtime", true);
+        }
         account.ifPresent(name -> request.put("account", name));
         endpoint.ifPresent(url -> request.put("endpoint", url));
         if (credentials.isPresent()) {
-            Map<String, String> values = CredentialsFile.read(credentials.get());
+            Map<String, String> values = CredentialsFile.readS3(credentials.get());
+            if (endpoint.isEmpty()
+                    && !values.getOrDefault(CredentialsFile.SERVICE, "amazonaws.com").contains("amazonaws.com")) {
+                throw new RefusedException("the key in " + credentials.get()
+                        + " is for another service than AWS; name its S3 address with --endpoint");
+            }
             request.put("credentials", values);
             Optional.ofNullable(values.get("region")).ifPresent(name -> request.put("region", name));
         }

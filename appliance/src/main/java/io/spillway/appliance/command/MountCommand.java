@@ -48,7 +48,7 @@ final class MountCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(names = "--endpoint", required = true, split = ",", paramLabel = "URL", description = "The S3 address of a node. Name several for failover.")
     private List<URI> endpoints = new ArrayList<>();
 
-    @Option(names = "--credentials", required = true, paramLabel = "FILE", description = "An AWS credentials file with an access key under [default].")
+    @Option(names = "--credentials", required = true, paramLabel = "FILE", description = "A file with an access key: INI, CSV or JSON. FILE#NAME selects a profile.")
     private Path credentials = Path.of("");
 
     @Option(names = "--certificate", paramLabel = "FILE", description = "PEM file with the nodes' TLS certificates or their CA, if this machine does not trust them already.")
@@ -95,15 +95,11 @@ final class MountCommand extends ConsoleCommand implements Callable<Integer> {
         return ExitCode.DONE;
     }
 
-    private Signer signer() throws CredentialsException, GeneralSecurityException, RefusedException {
-        Map<String, String> values = CredentialsFile.read(credentials);
-        String accessKey = values.get("aws_access_key_id");
-        String secretKey = values.get("aws_secret_access_key");
-        if (accessKey == null || secretKey == null) {
-            throw new RefusedException(
-                    "the credentials file " + credentials + " needs aws_access_key_id and aws_secret_access_key");
-        }
-        return new Signer(accessKey, secretKey, values.getOrDefault("region", "us-east-1"));
+    private Signer signer() throws CredentialsException, GeneralSecurityException {
+        Map<String, String> values = CredentialsFile.readS3(credentials);
+        return new Signer(values.getOrDefault("aws_access_key_id", ""),
+                values.getOrDefault("aws_secret_access_key", ""),
+                values.getOrDefault("region", "us-east-1"), Optional.ofNullable(values.get("aws_session_token")));
     }
 
     private Optional<SSLContext> tls() throws RefusedException {

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
@@ -58,7 +60,7 @@ final class TransferOptions {
     @Option(names = "--overwrite", description = "Also replace what is newer at the destination.")
     private boolean overwrite;
 
-    @Option(names = "--checksum", description = "Read the folder's files to compare their contents, not only sizes and times.")
+    @Option(names = "--checksum", description = "Read the folder's files to compare their contents, not only sizes and times. From S3, download twice what has no usable ETag or checksum.")
     private boolean checksum;
 
     @Mixin
@@ -121,7 +123,7 @@ final class TransferOptions {
                         () -> text + "\nNothing was copied; leave out --plan to start.\n");
                 return ExitCode.DONE;
             }
-            answer.preface(TransferText.plan(job));
+            answer.preface(TransferText.plan(job) + TransferText.caveats(job));
             if (!running) {
                 confirm(watch, job);
                 job = watch.call(TransferCalls.resume(job.transfer()));
@@ -138,8 +140,11 @@ final class TransferOptions {
 
     private void confirm(TransferWatch watch, TransferAnswer job) throws Exception {
         try {
-            if (!job.plan().warnings().isEmpty()) {
-                confirmation.require(String.join("\n", job.plan().warnings()));
+            // Scripts have always imported into locking buckets without --yes, so locks alone are asked about only on a terminal.
+            if (!job.plan().warnings().isEmpty() || (job.plan().locks() != null && Confirmation.canAsk())) {
+                confirmation
+                        .require(Stream.concat(job.plan().warnings().stream(), Stream.ofNullable(job.plan().locks()))
+                                .distinct().collect(Collectors.joining("\n")));
             }
         } catch (RefusedException e) {
             watch.call(TransferCalls.cancel(job.transfer()));

@@ -22,6 +22,7 @@ import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.Tally.Count;
+import io.spillway.transfer.Transfer.Notice;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJob.Phase;
 
@@ -53,7 +54,8 @@ public final class TransferAnswers {
                 new Progress(done, volume(copy, Count.COPIED), volume(copy, Count.UNCHANGED),
                         job.state().isOver() ? 0 : job.remaining().toSeconds()),
                 report, job.found().entrySet().stream().map(found -> new FindingCount(name(found.getKey()),
-                        found.getKey().outcome(), found.getKey().isProblem(), found.getValue())).toList(),
+                        found.getKey().outcome(), found.getKey().isProblem(), found.getValue(),
+                        found.getKey().isCaveat())).toList(),
                 job.problems());
     }
 
@@ -103,7 +105,8 @@ public final class TransferAnswers {
                 plan.get(Count.MARKERS).objects(),
                 volume(plan, Count.NEW), volume(plan, Count.CHANGED), volume(plan, Count.UNCHANGED), seconds,
                 Math.round(seconds / SECONDS_PER_HOUR * 100) / 100.0, assumption, volume(moves), volume(expires), rules,
-                free, notes, warnings);
+                free, notes, warnings, job.progress().survey().notices().stream().filter(Notice::locks)
+                        .map(Notice::text).findAny().orElse(null));
     }
 
     private static Volume volume(Tally tally, Count count) {

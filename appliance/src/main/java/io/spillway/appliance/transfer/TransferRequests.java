@@ -56,15 +56,16 @@ public final class TransferRequests {
     /**
      * An import from {@code source}, an absolute folder or {@code s3://BUCKET[/PREFIX]}, into {@code bucket} under {@code prefix}.
      * A bucket that does not exist is created for {@code account}. {@code rate} is in bytes a second. An S3 source takes
-     * {@code credentials} by the names of AWS's credentials file, and may take {@code endpoint}, {@code region} and
-     * {@code sourceCa} (PEM). Only a local command line can make a {@code grant}.
+     * {@code credentials} by the names of AWS's credentials file unless it is public, and may take {@code endpoint}, {@code region} and
+     * {@code sourceCa} (PEM). Only a local command line can make a {@code grant}. {@code opaqueEtags} accepts ETags that are not MD5s.
+     * {@code retainFromMtime} counts the bucket's default retention from each object's own date.
      */
     @Serdeable
     public record WantedImport(@Nullable String source, @Nullable String bucket, @Nullable String prefix,
             @Nullable String account, @Nullable Long rate, @Nullable List<String> exclude, @Nullable Boolean overwrite,
             @Nullable Boolean checksum, @Nullable Boolean allFolders, @Nullable String endpoint,
             @Nullable String region, @Nullable String sourceCa, @Nullable Map<String, String> credentials,
-            @Nullable String grant) {
+            @Nullable String grant, @Nullable Boolean opaqueEtags, @Nullable Boolean retainFromMtime) {
         @Override
         public String toString() {
             return "an import from " + source;
@@ -100,24 +101,39 @@ public final class TransferRequests {
         String source = required("source", wanted.source());
         ContainerName bucket = bucket(namespace, wanted.bucket());
         Map<String, String> credentials = credentials(wanted.credentials());
+        Set<Option> options = options(wanted.overwrite(), wanted.checksum());
+        if (isSet(wanted.allFolders())) {
+            options.add(Option.ALL_FOLDERS);
+        }
+        if (isSet(wanted.opaqueEtags())) {
+            directory.levels().require(FormatLevel.V25, "--opaque-etags");
+            options.add(Option.OPAQUE_ETAGS);
+        }
+        if (isSet(wanted.retainFromMtime())) {
+            directory.levels().require(FormatLevel.V25, "--retain-from-mtime");
+            options.add(Option.RETAIN_FROM_MTIME);
+        }
         Route route;
         if (source.startsWith(S3)) {
-            if (isSet(wanted.checksum()) || isSet(wanted.allFolders())) {
-                throw new Refused(
-                        "--checksum and --all-folders are for folders; the bytes of an S3 source are always verified");
+            if (isSet(wanted.allFolders())) {
+                throw new Refused("--all-folders is for folders; leave it out for an S3 source");
+            }
+            if (wanted.credentials() == null || wanted.credentials().isEmpty()) {
+                credentials = S3Source.ANONYMOUS;
             }
             route = s3(source.substring(S3.length()), wanted);
             new S3Source((Route.FromS3) route, credentials, new Throttle(Ticker.SYSTEM)).close();
         } else {
             if (wanted.endpoint() != null || wanted.region() != null || wanted.sourceCa() != null
-                    || !credentials.isEmpty()) {
+                    || !credentials.isEmpty() || isSet(wanted.opaqueEtags())) {
                 throw new Refused(
-                        "--endpoint, --region, --source-ca and --credentials need a source that begins with " + S3);
+                        "--endpoint, --region, --opaque-etags, --source-ca and --credentials need a source that begins with "
+                                + S3);
             }
             route = new Route.FromFolder(transfers.sources().admit(source, granted(wanted.grant(), source)));
         }
         return jobs.plan(new TransferRequest(route, account(bucket, wanted.account()), bucket, prefix(wanted.prefix()),
-                excludes(wanted.exclude()), options(wanted.overwrite(), wanted.checksum(), wanted.allFolders())),
+                excludes(wanted.exclude()), options),
                 credentials, rate(wanted.rate()));
     }
 
@@ -136,7 +152,7 @@ public final class TransferRequests {
         }
         return jobs.plan(
                 new TransferRequest(new Route.ToFolder(transfers.destinations().admit(folder, granted)), account,
-                        bucket, prefix, excludes, options(wanted.overwrite(), wanted.checksum(), false)),
+                        bucket, prefix, excludes, options(wanted.overwrite(), wanted.checksum())),
                 Map.of(), rate);
     }
 
@@ -248,14 +264,9 @@ public final class TransferRequests {
         return all;
     }
 
-    private static Set<Option> options(@Nullable Boolean overwrite, @Nullable Boolean checksum,
-            @Nullable Boolean allFolders) {
-        Set<Option> options = EnumSet.allOf(Option.class);
-        options.removeIf(option -> !isSet(switch (option) {
-            case OVERWRITE -> overwrite;
-            case CHECKSUM -> checksum;
-            case ALL_FOLDERS -> allFolders;
-        }));
+    private static Set<Option> options(@Nullable Boolean overwrite, @Nullable Boolean checksum) {
+        Set<Option> options = EnumSet.of(Option.OVERWRITE, Option.CHECKSUM);
+        options.removeIf(option -> !isSet(option == Option.OVERWRITE ? overwrite : checksum));
         return options;
     }
 

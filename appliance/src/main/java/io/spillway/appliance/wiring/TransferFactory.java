@@ -69,7 +69,7 @@ final class TransferFactory {
                 switch (configuration.node().profile()) {
                     case SMALL -> 16;
                     case NORMAL -> 32;
-                }, clock);
+                }, clock, cluster.directory().levels());
         TransferJobs jobs = shutdown.add("imports and exports", new TransferJobs(store, transfers,
                 new JobRunner.Host(cluster.directory().texts(), cluster.directory()::leads, clock),
                 (subject, message) -> message.ifPresentOrElse(text -> alarms.raise(subject, text),

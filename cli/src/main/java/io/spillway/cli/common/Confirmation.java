@@ -37,6 +37,11 @@ public final class Confirmation {
         }
     }
 
+    /** Whether there is a terminal to ask on. */
+    public static boolean canAsk() {
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+    }
+
     /** Whether nobody is asked. */
     public boolean isGiven() {
         return yes;

@@ -50,6 +50,13 @@ public final class TransferText {
         return text.toString();
     }
 
+    /** What will not be carried over, without names. */
+    public static String caveats(TransferAnswer job) {
+        return job.findings().stream().filter(FindingCount::caveat)
+                .map(count -> "Note: %s (%,d)%n".formatted(count.outcome(), count.count()))
+                .collect(Collectors.joining());
+    }
+
     /** One line. */
     static String progress(TransferAnswer job) {
         Plan plan = job.plan();
@@ -73,7 +80,7 @@ public final class TransferText {
                 job.state().replace("ready", "ready to start"),
                 !job.state().equals("done")
                         ? ""
-                        : job.problems() > 0 ? ", but the copy is incomplete" : ", and the copy matches the source"));
+                        : (job.problems() > 0 ? ", but " : ", and ") + job.verdict()));
         if (!job.isOver() && !job.state().equals("ready")) {
             row(text, "progress", progress(job));
         }

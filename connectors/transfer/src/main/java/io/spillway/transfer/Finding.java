@@ -40,7 +40,19 @@ public record Finding(Kind kind, String name, String detail) {
 
         MISSING(true, "missing from the copy"),
 
-        DIFFERENT(true, "different in the copy");
+        DIFFERENT(true, "different in the copy"),
+
+        ACL(false, "with an ACL: copied without it"),
+
+        EXTENDED_ATTRIBUTES(false, "with extended attributes: copied without them"),
+
+        HARD_LINK(false, "hard links: copied as separate objects"),
+
+        SOURCE_ENCRYPTION(false, "encrypted at the source: the copy has only the encryption of its own bucket"),
+
+        WITHHELD(false, "copied without what the source does not let this import read"),
+
+        UNLISTED(false, "omitted or misplaced by one of the source's listings: found by another");
 
         private final boolean problem;
         private final String outcome;
@@ -53,6 +65,16 @@ public record Finding(Kind kind, String name, String detail) {
         /** Whether the copy lacks something that the operator asked for. */
         public boolean isProblem() {
             return problem;
+        }
+
+        /** Whether "the copy matches the source" holds only with this exception. */
+        public boolean isCaveat() {
+            return this == UNVERIFIED || (needsLevel25() && this != UNLISTED);
+        }
+
+        /** Whether format 24 cannot read this name. */
+        public boolean needsLevel25() {
+            return compareTo(DIFFERENT) > 0;
         }
 
         /** What these are, and what happens to them. */

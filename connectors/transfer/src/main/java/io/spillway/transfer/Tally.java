@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The results of one item, or the sums of one phase. Not thread-safe. */
 public final class Tally {
@@ -77,6 +78,12 @@ public final class Tally {
     public void report(Finding.Kind kind, String name, String detail) {
         add(kind, 1);
         findings.add(new Finding(kind, name, detail));
+    }
+
+    /** Forgets the findings of these kinds. */
+    public void drop(Predicate<Finding.Kind> kinds) {
+        found.keySet().removeIf(kinds);
+        findings.removeIf(finding -> kinds.test(finding.kind()));
     }
 
     /** Adds the other's numbers, but not its list of findings. */

@@ -22,9 +22,19 @@ public interface Transfer extends AutoCloseable {
     /**
      * Lists the source in a stable order, with bounded memory.
      *
-     * @param after the {@link Item#name} to continue behind, which need not exist any more; empty for the beginning
+     * @param after the {@link Item#cursor} or name to continue behind, which need not exist any more; empty for the beginning
      */
     Items items(String after, Excludes excludes) throws TransferException, ObjectStoreException;
+
+    /** What the operator should know about the items that this instance has planned. */
+    default List<Notice> planned() {
+        return List.of();
+    }
+
+    /** Whether {@link #planned} may announce locks, so that an interrupted plan has to start again. */
+    default boolean mayLock() {
+        return false;
+    }
 
     /** Adds to a finished comparison what its items cannot tell. */
     void conclude(Tally compared) throws ObjectStoreException;
@@ -36,8 +46,13 @@ public interface Transfer extends AutoCloseable {
      * A sentence of the plan.
      *
      * @param warning whether the operator has to confirm it
+     * @param locks whether it announces locks
      */
-    record Notice(String text, boolean warning) {}
+    record Notice(String text, boolean warning, boolean locks) {
+        public Notice(String text, boolean warning) {
+            this(text, warning, false);
+        }
+    }
 
     /** Used by one thread. */
     interface Items {
@@ -48,6 +63,11 @@ public interface Transfer extends AutoCloseable {
     interface Item {
         /** Relative to the root of the transfer. */
         String name();
+
+        /** Where the listing continues behind this item. */
+        default String cursor() {
+            return name();
+        }
 
         /** How many entries it holds in memory. */
         default int weight() {
@@ -63,7 +83,11 @@ public interface Transfer extends AutoCloseable {
     }
 
     /** An item that cannot be copied. The plan and the copy list it, and the comparison leaves it out. */
-    record Skipped(String name, Finding.Kind kind, String detail) implements Item {
+    record Skipped(String name, Finding.Kind kind, String detail, String cursor) implements Item {
+        public Skipped(String name, Finding.Kind kind, String detail) {
+            this(name, kind, detail, name);
+        }
+
         @Override
         public void plan(Tally tally) {
             tally.report(kind, name, detail);

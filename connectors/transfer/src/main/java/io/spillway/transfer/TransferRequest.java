@@ -32,10 +32,14 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     public enum Option {
         /** Replaces what is newer at the destination, too. */
         OVERWRITE,
-        /** Reads files to compare their contents; without it, equal size and time count as equal contents. */
+        /** Reads files to compare their contents; without it, equal size and time count as equal contents. From S3, downloads twice what cannot be verified. */
         CHECKSUM,
         /** Stores an object for every folder, not only for empty ones. */
-        ALL_FOLDERS
+        ALL_FOLDERS,
+        /** Accepts bytes that contradict their ETag if a second download gives the same. From format level 25. */
+        OPAQUE_ETAGS,
+        /** Counts the bucket's default retention from each object's own date. From format level 25. */
+        RETAIN_FROM_MTIME
     }
 
     /** The direction, and the end that is not the appliance. */

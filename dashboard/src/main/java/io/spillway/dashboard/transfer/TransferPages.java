@@ -125,7 +125,8 @@ public class TransferPages {
 
     private static Map<String, Object> wanted(Map<String, String> form, String... names) throws RefusedException {
         Map<String, Object> wanted = new HashMap<>(Visit.given(form, names));
-        Visit.given(form, "overwrite", "checksum", "allFolders").keySet().forEach(option -> wanted.put(option, true));
+        Visit.given(form, "overwrite", "checksum", "allFolders", "opaqueEtags", "retainFromMtime").keySet()
+                .forEach(option -> wanted.put(option, true));
         Visit.given(form, "exclude").forEach((name, patterns) -> wanted.put(name,
                 Stream.of(patterns.split(",", -1)).map(String::strip).filter(pattern -> !pattern.isEmpty()).toList()));
         try {

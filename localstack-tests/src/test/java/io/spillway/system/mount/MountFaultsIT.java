@@ -15,6 +15,7 @@ import java.util.Map;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.transfer.ForeignTree;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -231,6 +232,25 @@ class MountFaultsIT extends MountScenario {
         assertThat(mount.path("swift/found/file")).hasBinaryContent(bytes(1));
         assertThat(mount.sh("ls -p swift; mv swift/found swift/moved; rm -r swift/listed; ls -p swift").lines())
                 .containsExactly("found/", "listed/", "moved/");
+    }
+
+    @Test
+    void theFoldersLinksAndAttributesOfOtherToolsCanBeReadAndChanged() throws Exception {
+        try (S3Client s3 = s3()) {
+            ForeignTree.store(s3, BUCKET, "foreign/");
+            ForeignTree.verify(mount.path("foreign"));
+
+            var attributes = Files.getFileAttributeView(mount.path("foreign/s3fs/file"),
+                    UserDefinedFileAttributeView.class);
+            attributes.delete("colour");
+            assertThat(attributes.list()).isEmpty();
+            assertThat(mount.sh(
+                    "cd foreign; mv link moved; touch -h moved; readlink moved; mv swift empty; chmod 700 hadoop; mv file.rclonelink s3fs; mv -T mc moved; ls -p")
+                    .lines())
+                    .containsExactly("s3fs", "empty/", "hadoop/", "mc", "moved", "s3fs/");
+            mount.sh("rm -r foreign");
+            assertThat(s3.listObjectsV2(list -> list.bucket(BUCKET).prefix("foreign")).contents()).isEmpty();
+        }
     }
 
     @Test

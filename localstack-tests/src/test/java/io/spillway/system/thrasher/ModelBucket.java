@@ -1,10 +1,15 @@
 package io.spillway.system.thrasher;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,6 +136,17 @@ final class ModelBucket {
         if (has("versioning")) {
             object(key + "?versionId=" + done.header("x-amz-version-id")).acknowledge(value);
         }
+    }
+
+    /** Imports a folder with one file that is old, but in use. The bucket must have no settings. */
+    void importFile(Site site, String key, byte[] body) throws Exception {
+        Path share = Files.createTempDirectory(site.nodes.getFirst().data.getParent(), "share");
+        Files.setLastModifiedTime(Files.write(share.resolve(key), body),
+                FileTime.from(Instant.now().minus(Duration.ofDays(400))));
+        site.run(tenant.namespace, "import --yes --wait --limit 2m", share, name);
+        object(key).acknowledge(String.join(" ", Client.digest("MD5", body),
+                '"' + HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(body)) + '"', "", "", "", "",
+                ""));
     }
 
     /** @param key with or without a version; a version must not be the current one */

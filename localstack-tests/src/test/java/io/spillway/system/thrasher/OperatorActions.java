@@ -24,6 +24,11 @@ final class OperatorActions {
             new Action("evacuate", 3, on -> on.plan.targets() > (on.has(Feature.MIRRORS) ? 2 : 1),
                     OperatorActions::evacuate),
             new Action("shred", 5, on -> on.tenants.stream().anyMatch(Tenant::isLeaver), OperatorActions::shred),
+            new Action("import", 1, on -> on.isUpgraded() && hasJobCommand(on),
+                    on -> ClientActions
+                            .emptyBucket(on, on.any(on.tenants.stream().filter(tenant -> !tenant.isLeaver()).toList()),
+                                    "imported")
+                            .importFile(on.primary, "file", ClientActions.body(on.random))),
             new Action("drain", 2, OperatorActions::drain),
             new Action("join", 5, on -> on.pairing.isEmpty() && on.primary.nodes.size() < on.plan.nodes(),
                     OperatorActions::join),

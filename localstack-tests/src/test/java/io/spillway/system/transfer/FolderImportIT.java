@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -445,4 +446,63 @@ class FolderImportIT {
                 "export:", "edited", "link", "there", "tool", "755", "1000");
         assertThat(folder.resolve("edited")).hasContent("newer");
     }
+
+    @Test
+    void theAccessTimeBecomesTheLastReadAlsoInALaterRun() throws Exception {
+        for (String name : List.of("busy", "later", "idle")) {
+            oldFile(share, name, 10);
+        }
+        sh(share, "touch -a busy");
+        operator.ask("import", share, "read", "--wait");
+        sh(share, "touch -a later");
+        operator.ask("import", share, "read", "--wait");
+        operator.apply("read", "{ name: unread, when: object.idle > days(90), then: { tier: cold } }");
+
+        operator.ask("policy", "run", "read", "--wait");
+
+        assertThat(s3.listObjectsV2(request -> request.bucket("read")).contents())
+                .filteredOn(object -> !object.storageClassAsString().equals("STANDARD")).extracting(S3Object::key)
+                .containsExactly("idle");
+        assertThat(objects(operator.ask("import", share, "read/again", "--plan"), "/plan/moves")).isOne();
+    }
+
+    @Test
+    void thePlanNamesLocksAndWhatIsNotCarriedOver() throws Exception {
+        Files.createLink(share.resolve("twin"), oldFile(share, "2015/invoice", 10));
+        Files.setAttribute(share.resolve("2015"), "user:colour", new byte[1]);
+        assertThat(operator.refusal("import", share, "records", "--retain-from-mtime"))
+                .contains("needs a default retention");
+        s3.createBucket(request -> request.bucket("records").objectLockEnabledForBucket(true));
+        s3.putObjectLockConfiguration(
+                request -> request.bucket("records").objectLockConfiguration(lock -> lock.objectLockEnabled("Enabled")
+                        .rule(rule -> rule.defaultRetention(retention -> retention.mode("COMPLIANCE").years(50)))));
+
+        JsonNode script = operator.ask("import", share, "records/today", "--wait");
+        assertThat(script.at("/plan/locks").asText()).contains("LOCK 2 objects in compliance mode",
+                "--retain-from-mtime");
+        assertThat(operator.findings(script)).containsExactly("extended-attributes 2015/", "hard-link 2015/invoice",
+                "hard-link twin");
+
+        assertThat(operator.refusal("import", share, "records", "--retain-from-mtime")).contains("until 2065-03-04",
+                "--yes");
+        operator.ask("import", share, "records", "--retain-from-mtime", "--yes", "--wait");
+        assertThat(s3.headObject(request -> request.bucket("records").key("twin")).objectLockRetainUntilDate())
+                .isEqualTo("2065-03-04T05:06:07.123Z");
+
+        operator.apply("records",
+                "{ name: keep, when: object.size > 0, then: { retain: { mode: compliance, until: object.created + years(60) } } }");
+        assertThat(operator.refusal("import", share, "records/ruled")).contains("rules in force will LOCK 2 objects",
+                "2075-03-04");
+    }
+
+    @Test
+    void exportUnderstandsTheFoldersLinksAndAttributesOfOtherTools() throws Exception {
+        s3.createBucket(request -> request.bucket("foreign"));
+        ForeignTree.store(s3, "foreign", "");
+
+        operator.ask("export", "foreign", out, "--wait", "--checksum");
+
+        ForeignTree.verify(out);
+    }
+
 }

@@ -1,33 +1,31 @@
 package io.spillway.system.transfer;
 
 import java.io.IOException;
-import java.net.URI;
 
 import io.spillway.system.services.RealService;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
 
-/** Imports from a real MinIO server: {@code ./mvnw verify -Ps3-services}. */
-@Tag("s3-services")
-class MinioSourceIT extends S3ImportContract {
-    @AutoClose
-    private static RealService minio;
+import static org.assertj.core.api.Assertions.assertThat;
 
+class MinioSourceIT extends RealSourceContract {
     @BeforeAll
     static void startSource() throws IOException {
-        minio = RealService.start("minio");
+        service = RealService.start("minio");
     }
 
-    @Override
-    URI endpoint() {
-        return minio.server().endpoint();
-    }
+    @Test
+    void aPublicBucketNeedsNoKey() {
+        try (S3Client source = source()) {
+            source.createBucket(request -> request.bucket("open"));
+            source.putObject(request -> request.bucket("open").key("a").tagging("a=1"), RequestBody.fromString("a"));
+            source.putBucketPolicy(request -> request.bucket("open").policy(listAndGet("open")));
 
-    @Override
-    AwsCredentials credentials() {
-        return AwsBasicCredentials.create(minio.key(), minio.secret());
+            assertThat(
+                    operator.findings(operator.ask("import", "s3://open", "open", "--endpoint", endpoint(), "--wait")))
+                    .containsExactly("withheld a");
+        }
     }
 }

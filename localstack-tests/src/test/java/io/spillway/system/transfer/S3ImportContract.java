@@ -33,6 +33,7 @@ import static io.spillway.system.transfer.Operator.bytes;
 import static io.spillway.system.transfer.Operator.id;
 import static io.spillway.system.transfer.Operator.objects;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** What an import from any S3 service keeps. The source and the copy are both read with the AWS SDK, and compared. */
 abstract class S3ImportContract {
@@ -46,6 +47,14 @@ abstract class S3ImportContract {
     abstract URI endpoint();
 
     abstract AwsCredentials credentials() throws IOException;
+
+    String region() {
+        return "us-east-1";
+    }
+
+    boolean keepsVersions() {
+        return true;
+    }
 
     @BeforeAll
     static void startDestination() throws Exception {
@@ -69,12 +78,15 @@ abstract class S3ImportContract {
         Path file = Files.writeString(home.resolve("source-key"),
                 "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
                         .formatted(credentials().accessKeyId(), credentials().secretAccessKey()));
-        return Stream.concat(Stream.of("import", "s3://" + from, to, "--endpoint", endpoint(), "--credentials", file),
+        return Stream.concat(
+                Stream.of("import", "s3://" + from, to, "--endpoint", endpoint(), "--credentials", file, "--region",
+                        region()),
                 Stream.of(more)).toArray();
     }
 
     @Test
     void theWholeHistoryArrivesAndASecondRunAddsOnlyWhatIsNew() throws Exception {
+        assumeTrue(keepsVersions());
         Instant until = Instant.now().plus(30, ChronoUnit.DAYS).truncatedTo(ChronoUnit.SECONDS);
         String odd = "a b+c%20/\u00fc&<.txt";
         try (S3Client source = source()) {
@@ -98,7 +110,9 @@ abstract class S3ImportContract {
 
             assertThat(objects(job, "/progress/copied")).isEqualTo(9);
             assertThat(job.at("/plan/deleteMarkers").asInt()).isEqualTo(2);
-            assertThat(operator.findings(job)).isEmpty();
+            assertThat(findings(job)).isEmpty();
+            assertThat(job.at("/plan/locks").asText())
+                    .contains("compliance mode until " + until.toString().substring(0, 10), "legal hold");
             assertThat(describe(copy, "history")).isEqualTo(before)
                     .anyMatch(line -> line.contains("COMPLIANCE " + until));
             assertThat(describe(source, "history")).as("the source").isEqualTo(before);
@@ -133,7 +147,7 @@ abstract class S3ImportContract {
             JsonNode job = operator.exits(4, command("plain/2019", "plain/old", "--wait"));
 
             assertThat(objects(job, "/progress/copied")).isOne();
-            assertThat(operator.findings(job)).containsExactly("newer b", "missing b");
+            assertThat(findings(job)).containsExactly("newer b", "missing b");
             assertThat(copy.getObjectTagging(request -> request.bucket("plain").key("old/c")).tagSet())
                     .containsExactly(keep);
             assertThat(copy.getObjectAsBytes(request -> request.bucket("plain").key("old/a")).asUtf8String())
@@ -147,6 +161,7 @@ abstract class S3ImportContract {
     @Test
     @org.junit.jupiter.api.Tag("faults") // a thousand objects, and a restart
     void versionsStayInOrderThroughAKillAndANewMasterKey() throws Exception {
+        assumeTrue(keepsVersions());
         try (S3Client source = source()) {
             source.createBucket(request -> request.bucket("many"));
             source.putBucketVersioning(
@@ -173,11 +188,26 @@ abstract class S3ImportContract {
         }
     }
 
+    /** LocalStack encrypts every object, as AWS does. SeaweedFS does not list the version of a typed folder marker. */
+    private static List<String> findings(JsonNode job) {
+        return operator.findings(job).stream()
+                .filter(finding -> !finding.matches("source-encryption .*|unlisted folder/")).toList();
+    }
+
+    /** A bucket policy that lets everybody list and get. */
+    static String listAndGet(String bucket) {
+        return """
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": "*",
+                  "Action": ["s3:ListBucket", "s3:GetObject"], "Resource": ["arn:aws:s3:::%1$s", "arn:aws:s3:::%1$s/*"]}]}
+                """
+                .formatted(bucket);
+    }
+
     static String put(S3Client client, String bucket, String key, String text) {
         return client.putObject(request -> request.bucket(bucket).key(key), RequestBody.fromString(text)).versionId();
     }
 
-    private static void putInParts(S3Client client, String bucket, String key, int... sizes) {
+    static void putInParts(S3Client client, String bucket, String key, int... sizes) {
         String upload = client.createMultipartUpload(request -> request.bucket(bucket).key(key).contentType("a/b")
                 .checksumAlgorithm("CRC32")).uploadId();
         List<CompletedPart> parts = new ArrayList<>();
@@ -192,7 +222,7 @@ abstract class S3ImportContract {
                 request -> request.bucket(bucket).key(key).uploadId(upload).multipartUpload(all -> all.parts(parts)));
     }
 
-    private static List<ObjectVersion> versions(S3Client client, String bucket) {
+    static List<ObjectVersion> versions(S3Client client, String bucket) {
         return client.listObjectVersionsPaginator(request -> request.bucket(bucket)).versions().stream().toList();
     }
 
@@ -204,7 +234,11 @@ abstract class S3ImportContract {
     /** Everything that a client can see of a bucket, but version ids. */
     private static List<String> describe(S3Client client, String bucket) {
         List<String> lines = new ArrayList<>();
+        lines.add("folder " + client.headObject(request -> request.bucket(bucket).key("folder/")).lastModified());
         for (ObjectVersion version : versions(client, bucket)) {
+            if (version.key().equals("folder/")) {
+                continue;
+            }
             var read = client.getObjectAsBytes(
                     request -> request.bucket(bucket).key(version.key()).versionId(version.versionId()));
             var got = read.response();

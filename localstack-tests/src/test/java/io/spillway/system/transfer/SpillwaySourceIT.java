@@ -4,15 +4,23 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
 
+import static io.spillway.system.transfer.Operator.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Imports from another Spillway. */
@@ -58,5 +66,117 @@ class SpillwaySourceIT extends S3ImportContract {
 
         assertThat(operator.refusal("import", "s3://loop", "loop/inner", "--endpoint", appliance.s3(), "--credentials",
                 ApplianceCredentials.file(launch.data()))).contains("inside");
+    }
+
+    @Test
+    void whatOneListingOmitsIsFoundByTheOther() throws Exception {
+        try (OddSource source = new OddSource()) {
+            source.add("a", "new").omittedBy = "versions";
+            source.add("a", "old");
+            source.add("b", "new").omittedBy = "versions";
+            source.add("b", "old").omittedBy = "versions";
+            source.add("c/1", "only").omittedBy = "list-type";
+            source.add("c-old/1", "out of order");
+
+            JsonNode plain = operator.ask(source.command("short", "--wait"));
+            source.versioned = true;
+            JsonNode versioned = operator.ask(source.command("short-versions", "--wait"));
+
+            assertThat(objects(plain, "/report/identical")).isEqualTo(4);
+            assertThat(operator.findings(plain)).contains("unlisted c/1");
+            assertThat(List.of(objects(versioned, "/plan"), objects(versioned, "/report/identical"))).containsOnly(6L);
+            assertThat(operator.findings(versioned)).containsExactly("unlisted a", "unlisted b", "unlisted c-old/1");
+            assertThat(text("short-versions", "a") + text("short-versions", "b")).isEqualTo("newnew");
+        }
+    }
+
+    @Test
+    void eachObjectIsVerifiedAsFarAsItCanBeAndABadOneIsNamed() throws Exception {
+        try (OddSource source = new OddSource()) {
+            source.add("a-damaged", "text").status = 503;
+            source.add("aws", "text").headers
+                    .putAll(Map.of("Server", "AmazonS3", "x-amz-server-side-encryption", "AES256"));
+            source.add("checksum", "text").headers.put("x-amz-checksum-crc32", "O4unxw==");
+            AtomicInteger reads = new AtomicInteger(1000);
+            source.add("flaky", "text").body = () -> Integer.toString(reads.incrementAndGet());
+            source.add("opaque", "text");
+            source.versions.forEach(version -> version.etag = "0".repeat(32));
+            source.add("without-etag", "text").etag = "";
+
+            assertThat(operator.findings(operator.exits(4, source.command("verified", "--wait"))))
+                    .filteredOn(finding -> !finding.startsWith("missing"))
+                    .containsExactly("unreadable a-damaged", "unreadable aws", "unreadable flaky", "unreadable opaque",
+                            "unverified without-etag");
+            source.versions.getFirst().status = 200;
+            assertThat(operator.findings(operator.exits(4, source.command("verified", "--wait", "--opaque-etags"))))
+                    .containsExactly("unverified a-damaged", "unverified aws", "unreadable flaky", "unverified opaque",
+                            "source-encryption aws", "missing flaky");
+
+            Path out = home.resolve("verified");
+            assertThat(objects(operator.ask("export", "verified", out, "--checksum", "--wait"), "/report/identical"))
+                    .isEqualTo(5);
+        }
+    }
+
+    @Test
+    @Tag("faults") // waits for the job's retry
+    void aSourceThatListsButServesNothingIsWaitedFor() throws Exception {
+        try (OddSource source = new OddSource()) {
+            List.of("a", "b", "c", "d", "e").forEach(key -> source.add(key, key).status = 503);
+            String id = Operator.id(operator.ask(source.command("outage")));
+            operator.await(id, job -> job.get("problem").asText().contains("does not answer"));
+            source.versions.forEach(version -> version.status = 200);
+
+            assertThat(objects(operator.ask("transfers", "show", id, "--wait"), "/report/identical")).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void everyHeaderIsCopiedComparedAndAcceptedAgain() throws Exception {
+        try (OddSource source = new OddSource()) {
+            source.versioned = true;
+            Map<String, String> headers = source.add("page", "text").headers;
+            headers.putAll(Map.of("x-amz-meta-city", "=?UTF-8?Q?K=C3=B6ln_1?= =?utf-8?b?Kw==?=", "x-amz-meta-long",
+                    "x".repeat(3000)));
+            operator.ask(source.command("headers", "--wait"));
+            headers.put("x-amz-website-redirect-location", "next.html");
+
+            assertThat(operator.findings(operator.exits(4, source.command("headers", "--wait"))))
+                    .containsExactly("different page");
+            operator.ask(source.command("headers", "--wait", "--overwrite"));
+
+            var head = copy.headObject(request -> request.bucket("headers").key("page"));
+            assertThat(head.websiteRedirectLocation()).isEqualTo("next.html");
+            assertThat(head.metadata()).containsEntry("city", "=?UTF-8?B?S8O2bG4gMSs=?=");
+            copy.putObject(request -> request.bucket("headers").key("page").metadata(head.metadata())
+                    .websiteRedirectLocation("next.html"), RequestBody.fromString("more"));
+            assertThat(text("headers", "page")).isEqualTo("more");
+        }
+    }
+
+    @Test
+    void aclsAndEncryptionAreCountedAndAPublicBucketNeedsNoKey() throws Exception {
+        try (S3Client source = source()) {
+            source.createBucket(request -> request.bucket("open").objectOwnership("ObjectWriter"));
+            source.deletePublicAccessBlock(request -> request.bucket("open"));
+            source.putObject(request -> request.bucket("open").key("shared").acl("public-read"),
+                    RequestBody.fromString("a"));
+            source.putObject(request -> request.bucket("open").key("secret").serverSideEncryption("AES256"),
+                    RequestBody.fromString("b"));
+
+            assertThat(operator.ask(command("open", "counted", "--plan")).get("findings").findValuesAsText("kind"))
+                    .containsExactly("acl", "source-encryption");
+            assertThat(operator.findings(operator.ask(command("open", "counted", "--wait"))))
+                    .containsExactly("source-encryption secret", "acl shared");
+
+            source.putBucketPolicy(request -> request.bucket("open").policy(listAndGet("open")));
+            assertThat(operator.run("import", "s3://open", "public", "--endpoint", endpoint(), "--wait").out())
+                    .contains("matches the source, except", "older versions", "s3:GetObjectTagging");
+            assertThat(text("public", "shared")).isEqualTo("a");
+        }
+    }
+
+    private static String text(String bucket, String key) {
+        return copy.getObjectAsBytes(request -> request.bucket(bucket).key(key)).asUtf8String();
     }
 }

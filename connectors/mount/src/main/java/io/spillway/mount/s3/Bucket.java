@@ -21,6 +21,9 @@ public final class Bucket {
     public static final long MAX_PUT_BYTES = 5L << 30;
     private static final long COPY_PART_BYTES = 1L << 30;
 
+    /** For a key that is confined to its prefix. Programs refuse to write where nothing is free. */
+    private static final Capacity UNKNOWN = new Capacity(0, 1L << 50);
+
     final Endpoints endpoints;
     private final String name;
 
@@ -105,8 +108,15 @@ public final class Bucket {
     }
 
     public Capacity capacity() throws IOException {
-        Xml capacity = endpoints.document(request("GET", "").parameter("capacity", ""));
-        return new Capacity(Long.parseLong(capacity.text("Used")), Long.parseLong(capacity.text("Available")));
+        try {
+            Xml capacity = endpoints.document(request("GET", "").parameter("capacity", ""));
+            return new Capacity(Long.parseLong(capacity.text("Used")), Long.parseLong(capacity.text("Available")));
+        } catch (ErrnoException e) {
+            if (e.errno() != Errno.EACCES) {
+                throw e;
+            }
+            return UNKNOWN;
+        }
     }
 
     /** Lists one level with metadata: first the page's objects, then its common prefixes. */

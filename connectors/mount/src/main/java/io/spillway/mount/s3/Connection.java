@@ -27,6 +27,9 @@ import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.http.io.entity.EntityTemplate;
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.apache.hc.core5.io.Closer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 /** A persistent HTTP connection, and the response that it currently carries. One thread uses it at a time. */
 final class Connection {
     private static final int CONNECT_MILLIS = 5_000;
@@ -42,8 +45,10 @@ final class Connection {
     int status;
     InputStream body = InputStream.nullInputStream();
     private final Socket socket = new Socket();
+    /** Without an encoder, it replaces some bytes of a header in UTF-8 by question marks. */
     private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(
-            Http1Config.custom().setBufferSize(BUFFER_BYTES).setChunkSizeHint(BUFFER_BYTES / 2).build());
+            Http1Config.custom().setBufferSize(BUFFER_BYTES).setChunkSizeHint(BUFFER_BYTES / 2).build(), null,
+            ISO_8859_1.newEncoder());
 
     Connection(URI endpoint, Optional<SSLContext> tls) throws IOException {
         this.endpoint = endpoint;

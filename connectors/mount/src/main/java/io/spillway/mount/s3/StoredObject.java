@@ -5,19 +5,27 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+
+import io.spillway.transfer.folder.ForeignEntry;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * An object as HEAD or a listing describes it.
  *
  * @param etag {@link Bucket#ABSENT} for a common prefix that has no marker
- * @param headers content and encryption headers, which a rewrite sends again; only HEAD gives them
+ * @param headers content and encryption headers, which a rewrite sends again; a listing gives only the type of an empty object
  * @param place local, both or remote; only a listing gives it
  */
 public record StoredObject(String key, long size, String etag, Instant modified, Map<String, String> metadata,
         Map<String, String> headers, String place) {
     static final String META = "x-amz-meta-";
     private static final Set<String> KEPT = Set.of("content-type", "content-encoding", "content-language",
-            "content-disposition", "cache-control", "expires", "x-amz-server-side-encryption",
+            "content-disposition", "cache-control", "expires", "x-amz-website-redirect-location",
+            "x-amz-server-side-encryption",
             "x-amz-server-side-encryption-aws-kms-key-id");
 
     static StoredObject of(String key, Connection head) {
@@ -45,13 +53,19 @@ public record StoredObject(String key, long size, String etag, Instant modified,
                 ? Instant.parse(listed.text("LastModified")).truncatedTo(ChronoUnit.SECONDS)
                 : Instant.EPOCH;
         return new StoredObject(key, listed.has("Size") ? Long.parseLong(listed.text("Size")) : 0, listed.text("ETag"),
-                modified, metadata, Map.of(), listed.text("Place"));
+                modified, metadata,
+                listed.has("ContentType") ? Map.of("content-type", listed.decoded("ContentType")) : Map.of(),
+                listed.text("Place"));
+    }
+
+    public Optional<ForeignEntry> foreign() {
+        return ForeignEntry.of(key, size, headers, metadata);
     }
 
     /** The request headers that store these headers and this user metadata. */
     public static Map<String, String> requestHeaders(Map<String, String> headers, Map<String, String> metadata) {
         Map<String, String> all = new HashMap<>(headers);
-        metadata.forEach((name, value) -> all.put(META + name, value));
+        metadata.forEach((name, value) -> all.put(META + name, new String(value.getBytes(UTF_8), ISO_8859_1)));
         return all;
     }
 }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -11,11 +12,12 @@ import io.spillway.mount.s3.Bucket;
 import io.spillway.mount.s3.StoredObject;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.ForeignEntry;
 
 /**
  * The attributes of a file, folder or link.
  *
- * @param etag {@link Bucket#ABSENT} if it has no object
+ * @param etag {@link Bucket#ABSENT} if it has no object, or only another tool's folder marker
  * @param extra the user metadata that {@code status} does not cover, such as extended attributes
  */
 public record Inode(FileStatus status, String etag, Map<String, String> extra) {
@@ -24,7 +26,7 @@ public record Inode(FileStatus status, String etag, Map<String, String> extra) {
     public static final String DEVICE = "rdev";
     static final String CTIME = "ctime";
     private static final Set<String> COVERED = Set.of("mode", "uid", "gid", "mtime", "atime", CTIME, "file-permissions",
-            "file-owner", "file-group", "file-mtime", "file-atime", "s3cmd-attrs", WRITE_ID);
+            "file-owner", "file-group", "file-mtime", "file-atime", "s3cmd-attrs", "mc-attrs", WRITE_ID);
     /** Links, pipes, character devices, block devices and sockets. */
     private static final Set<Integer> SPECIAL = Set.of(FileStatus.LINK, 0010000, 0020000, 0060000, 0140000);
 
@@ -36,12 +38,16 @@ public record Inode(FileStatus status, String etag, Map<String, String> extra) {
 
     /** @param owner applies if the object names none */
     static Inode of(StoredObject object, Owner owner) {
-        boolean folder = object.key().endsWith("/");
+        Optional<ForeignEntry> foreign = object.foreign();
+        boolean foreignFolder = foreign.filter(ForeignEntry::isFolder).isPresent();
+        boolean folder = object.key().endsWith("/") || foreignFolder;
         FileMetadata stored = FileMetadata.read(object.metadata(), folder);
-        int mode = stored.mode().orElse(folder ? 0755 : 0644);
+        int mode = stored.mode().orElse(folder ? 0755 : foreign.isPresent() ? 0777 : 0644);
         int type = folder
                 ? FileStatus.FOLDER
-                : SPECIAL.contains(mode & FileStatus.TYPE) ? mode & FileStatus.TYPE : FileStatus.FILE;
+                : SPECIAL.contains(mode & FileStatus.TYPE)
+                        ? mode & FileStatus.TYPE
+                        : foreign.map(ForeignEntry::type).orElse(FileStatus.FILE);
         Instant modified = stored.modified().orElse(object.modified());
         Map<String, String> extra = new HashMap<>(object.metadata());
         extra.keySet().removeAll(COVERED);
@@ -49,7 +55,7 @@ public record Inode(FileStatus status, String etag, Map<String, String> extra) {
                 new FileStatus(type | mode & 07777, stored.uid().orElse(owner.uid), stored.gid().orElse(owner.gid),
                         object.size(), modified, stored.accessed().orElse(modified),
                         FileMetadata.time(object.metadata(), CTIME).orElse(object.modified())),
-                object.etag(), Map.copyOf(extra));
+                foreignFolder ? Bucket.ABSENT : object.etag(), Map.copyOf(extra));
     }
 
     public Map<String, String> metadata() {

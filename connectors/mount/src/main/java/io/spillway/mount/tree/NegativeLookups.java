@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.spillway.mount.s3.Bucket;
+import io.spillway.transfer.folder.ForeignEntry;
+
 /**
  * Saves the lookup that precedes each create. While a program fills a folder, one listing tells which names are free. In other folders
  * the store is asked about every unknown name, so another client's new file is found at once.
@@ -91,6 +93,7 @@ final class NegativeLookups {
             do {
                 Bucket.Page<String> page = bucket.keys(prefix, token, Bucket.PAGE);
                 page.items().forEach(key -> add(Tree.withoutSlash(key)));
+                page.items().forEach(key -> add(ForeignEntry.plainName(key)));
                 listed += page.items().size();
                 token = page.next();
             } while (!token.isEmpty() && listed < MAX_NAMES && listed / NAMES_PER_LOOKUP < creates);

@@ -22,10 +22,11 @@ import io.spillway.mount.s3.StoredObject;
 import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.folder.FileNames;
 import io.spillway.transfer.folder.FileStatus;
+import io.spillway.transfer.folder.ForeignEntry;
 
 /**
- * The stored files and folders under a prefix. Keys here have no final slash, though a folder's marker object does. Where an object and
- * a prefix share a name, the object hides the prefix unless it is empty, as a Swift directory marker is.
+ * The stored files and folders under a prefix. Keys here have no final slash, though a folder's marker object does. {@link Lookup} decides
+ * between objects that share a name.
  */
 public final class Tree {
     /** A hidden folder at the top for journals. Its marker holds the attributes of a bucket's root, which has no key. */
@@ -44,6 +45,7 @@ public final class Tree {
     private final LookupsInOrder lookups = new LookupsInOrder();
     private final NegativeLookups negatives;
     private final FolderRenames renames;
+    private final Lookup lookup;
 
     /** @param owner of objects that name no owner */
     public Tree(Bucket bucket, String root, Inode.Owner owner) {
@@ -52,6 +54,7 @@ public final class Tree {
         this.owner = owner;
         reserved = prefix(root) + RESERVED;
         implicitFolder = Inode.fresh(FileStatus.FOLDER | 0755, owner, Instant.now());
+        lookup = new Lookup(bucket);
         negatives = new NegativeLookups(bucket);
         renames = new FolderRenames(bucket, prefix(root));
     }
@@ -96,8 +99,8 @@ public final class Tree {
         }
         long start = System.nanoTime();
         Optional<Inode> found = key.equals(root)
-                ? Optional.of(findFolder(marker(root)).orElse(implicitFolder))
-                : lookUp(key);
+                ? Optional.of(lookup.folder(marker(root)).map(this::inode).orElse(implicitFolder))
+                : lookup.find(key).map(this::inode);
         seen(key, found, start);
         if (found.isPresent() && !found.get().isFolder()) {
             lookAhead(key, lookups.found(key, start));
@@ -126,30 +129,12 @@ public final class Tree {
         return find(key).orElseThrow(() -> new ErrnoException(Errno.ENOENT));
     }
 
-    /** One listing finds a file or a folder, unless names such as KEY.txt sort between the two. */
-    private Optional<Inode> lookUp(String key) throws IOException {
-        Bucket.Page<StoredObject> page = bucket.list(key, "", 1);
-        for (StoredObject first : page.items()) {
-            if (withoutSlash(first.key()).equals(key)) {
-                Optional<Inode> folder = isEmptyFile(first) && !page.next().isEmpty()
-                        ? findFolder(marker(key))
-                        : Optional.empty();
-                return Optional.of(folder.orElseGet(() -> inode(first)));
-            }
-            if (first.key().charAt(key.length()) > '/') {
-                return Optional.empty();
-            }
-        }
-        return page.next().isEmpty() ? Optional.empty() : findFolder(marker(key));
-    }
-
-    private static boolean isEmptyFile(StoredObject object) {
-        return object.size() == 0 && !object.key().endsWith("/");
-    }
-
-    private Optional<Inode> findFolder(String marker) throws IOException {
-        return bucket.list(marker, "", 1).items().stream().findFirst()
-                .map(first -> first.key().equals(marker) ? inode(first) : implicitFolder);
+    /** The key of the object behind a name, which differs for a link that rclone stored. */
+    private String objectKey(String key, Optional<Inode> inode) throws IOException {
+        return inode.filter(found -> found.status().type() == FileStatus.LINK
+                && FileMetadata.readLinkTarget(found.extra()).isEmpty()).isPresent()
+                        ? lookup.find(key).map(StoredObject::key).orElse(key)
+                        : key;
     }
 
     private Inode inode(StoredObject object) {
@@ -184,16 +169,28 @@ public final class Tree {
                 : InodeCache.LARGE_FOLDER_LIFETIME;
         NavigableSet<String> listed = new TreeSet<>(page.items().stream().map(StoredObject::key).toList());
         Set<String> keys = new LinkedHashSet<>();
-        for (StoredObject object : page.items()) {
-            String key = withoutSlash(object.key());
+        for (StoredObject item : page.items()) {
+            String key = withoutSlash(item.key());
+            Optional<ForeignEntry> foreign = item.foreign();
+            String plain = foreign.map(ForeignEntry::name).orElse(key);
+            if (foreign.isPresent()) {
+                StoredObject winner = lookup.find(plain).orElse(item);
+                if (winner.key().equals(item.key())) {
+                    key = plain;
+                } else if (foreign.get().isFolder()) {
+                    continue;
+                }
+            }
             // A prefix that would sort after this page takes a request of its own.
-            if (isEmptyFile(object) && (listed.contains(marker(key)) || !page.next().isEmpty()
-                    && listed.last().startsWith(key) && findFolder(marker(key)).isPresent())) {
+            if (Lookup.isEmptyFile(item) && (listed.contains(marker(key))
+                    ? foreign.isEmpty()
+                    : !page.next().isEmpty()
+                            && listed.last().startsWith(key) && lookup.folder(marker(key)).isPresent())) {
                 continue;
             }
             if (key.length() > prefix(folder).length() && isValid(name(key)) && !key.equals(reserved)
                     && keys.add(key)) {
-                cache.put(key, Optional.of(inode(object)), start, lifetime);
+                cache.put(key, Optional.of(inode(item)), start, lifetime);
                 negatives.exists(key);
             }
         }
@@ -270,7 +267,7 @@ public final class Tree {
 
     public byte[] readLink(String key) throws IOException {
         Optional<byte[]> copy = FileMetadata.readLinkTarget(get(key).extra());
-        return copy.isPresent() ? copy.get() : bucket.get(key, PATH_MAX);
+        return copy.isPresent() ? copy.get() : bucket.get(objectKey(key, find(key)), PATH_MAX);
     }
 
     /** The attributes that the store has now; empty if the object was replaced or cannot be read. */
@@ -296,14 +293,16 @@ public final class Tree {
         removed.removeAll(set.keySet());
         forget(key);
         Inode stored = inode
-                .withEtag(bucket.updateMetadata(old.isFolder() ? marker(key) : key, old.etag(), set, removed));
+                .withEtag(bucket.updateMetadata(old.isFolder() ? marker(key) : objectKey(key, Optional.of(old)),
+                        old.etag(), set, removed));
         remember(key, stored);
         return stored;
     }
 
     public void unlink(String key) throws IOException {
+        String object = objectKey(key, find(key));
         keepParent(key);
-        bucket.delete(key);
+        bucket.delete(object);
         removed(key);
     }
 
@@ -311,15 +310,13 @@ public final class Tree {
         requireEmpty(key);
         keepParent(key);
         bucket.delete(marker(key));
-        removeSwiftMarker(key);
+        removeForeignMarkers(key);
         removed(key);
     }
 
-    /** The marker would otherwise appear as a file in place of its folder. */
-    private void removeSwiftMarker(String key) throws IOException {
-        if (bucket.keys(key, "", 1).items().contains(key) && bucket.head(key).filter(found -> isEmptyFile(found)
-                && found.headers().getOrDefault("content-type", "").startsWith("application/directory")).isPresent()) {
-            bucket.delete(key);
+    private void removeForeignMarkers(String key) throws IOException {
+        for (StoredObject marker : lookup.foreignMarkers(key)) {
+            bucket.delete(marker.key());
         }
     }
 
@@ -327,9 +324,16 @@ public final class Tree {
     public UnaryOperator<String> renameFile(String from, String to, String expected) throws IOException {
         claim(to);
         keepParent(from);
-        Optional<Inode> inode = cache.get(from);
+        Optional<Inode> inode = find(from);
+        String source = objectKey(from, inode);
+        String destination = to + source.substring(from.length());
+        String replaced = objectKey(to, cached(to));
         try {
-            UnaryOperator<String> etags = bucket.rename(from, to, expected);
+            UnaryOperator<String> etags = bucket.rename(source, destination,
+                    destination.equals(to) || destination.equals(replaced) ? expected : Bucket.ABSENT);
+            if (!replaced.equals(destination) && expected.equals(Bucket.ANY)) {
+                bucket.delete(replaced);
+            }
             seen(to, inode.map(old -> old.withEtag(etags.apply(old.etag()))), System.nanoTime());
             cache.renamed(to);
             return etags;
@@ -345,9 +349,12 @@ public final class Tree {
         requireEmpty(to);
         claim(to);
         keepParent(from);
+        if (!get(from).isStored() && !lookup.foreignMarkers(from).isEmpty()) {
+            create(from, get(from), new byte[0]);
+        }
         try {
             renames.rename(prefix(from), prefix(to));
-            removeSwiftMarker(from);
+            removeForeignMarkers(from);
             cache.renamed(to);
             removed(from);
         } finally {

@@ -13,6 +13,7 @@ import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectReader.VersionListRequest;
@@ -64,6 +65,16 @@ public final class Bucket {
 
     public boolean locks() throws ObjectStoreException {
         return store.objectLock(CONTEXT, name).isPresent();
+    }
+
+    public Optional<ObjectLock.DefaultRetention> defaultRetention() throws ObjectStoreException {
+        return exists() ? store.objectLock(CONTEXT, name).flatMap(ObjectLock.Settings::retention) : Optional.empty();
+    }
+
+    /** Whether any current object lies below this name. */
+    public boolean hasFolder(String relative) throws ObjectStoreException {
+        return key(relative + "/").isPresent() && !store
+                .list(CONTEXT, name, new ListRequest(request.prefix() + relative + "/", "", "", 1)).objects().isEmpty();
     }
 
     /** The key of a name; empty if it would be too long. */

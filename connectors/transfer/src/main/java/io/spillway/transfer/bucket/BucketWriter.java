@@ -135,6 +135,10 @@ public final class BucketWriter {
         imports.importMarker(context, name, key, modified, condition);
     }
 
+    public void noteRead(ObjectStat object, Instant at) throws ObjectStoreException {
+        imports.importRead(context, object.ref(), at);
+    }
+
     public void tag(ObjectRef ref, Tags tags) throws ObjectStoreException {
         store.tag(context, ref, tags);
     }

@@ -5,7 +5,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
+import io.spillway.cluster.api.object.ObjectLock.Mode;
+import io.spillway.cluster.api.object.ObjectLock.Retention;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
@@ -13,15 +16,34 @@ import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Effect;
+import io.spillway.transfer.Transfer.Notice;
 
-/** What the policies in force would do with an object as soon as it has arrived. */
-public record Forecast(List<PolicyVersion> policies, InstantSource clock) {
+/** What the policies and locks in force would do with an object as soon as it has arrived. */
+public record Forecast(List<PolicyVersion> policies, InstantSource clock, ImportLocks locks) {
     /** Whether any policy governs the bucket; otherwise an object's facts need not be fetched. */
     public boolean matters() {
         return !policies.isEmpty();
     }
 
+    /** Whether the bucket locks new objects by itself. */
+    public boolean mayLock() {
+        return locks.hasDefault() || policies.stream().anyMatch(version -> version.policy().retains());
+    }
+
+    /** About all that has been counted. */
+    public List<Notice> notices() {
+        return Stream.concat(locks.notices().stream(), policies.stream().map(PolicyVersion::policy)
+                .filter(policy -> !policy.folderDepths().isEmpty())
+                .map(policy -> new Notice("This plan leaves out the rules of policy " + policy.name()
+                        + " that ask about folders. They may move or DELETE a folder of which only the old files have arrived; pause the policy until the import is done.",
+                        true)))
+                .toList();
+    }
+
     public void count(Facts facts, Tally tally) {
+        policies.forEach(
+                version -> version.policy().retention(facts, clock.instant()).ifPresent(retained -> locks.planByRule(
+                        new Retention(Mode.valueOf(retained.then().mode().name()), retained.until()))));
         of(facts).ifPresent(effect -> tally.add(effect, new Tally.Amount(1, facts.sizeKnown().orElse(0))));
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -43,6 +44,7 @@ public final class ExportedFile {
     private final int permissions;
     private final int rootPermissions;
     private final Instant modified;
+    private final Map<String, byte[]> extended;
 
     /**
      * Describes the file of an object.
@@ -60,12 +62,18 @@ public final class ExportedFile {
         }
         path = below;
         metadata = FileMetadata.read(object.attributes().metadata(), name.endsWith("/"));
-        boolean link = metadata.isLink() && object.size() > 0 && object.size() < Posix.PATH_MAX;
+        extended = StoredAttributes.read(object.attributes().metadata());
+        boolean link = (metadata.isLink() && object.size() > 0 && object.size() < Posix.PATH_MAX)
+                || foreign(object.ref().key().value(), object).filter(entry -> !entry.isFolder()).isPresent();
         type = name.endsWith("/") ? FileStatus.FOLDER : link ? FileStatus.LINK : FileStatus.FILE;
         permissions = type == FileStatus.FOLDER
                 ? metadata.mode().orElse(rootPermissions) & 07777
                 : metadata.mode().orElse(rootPermissions & 0666) & 0777;
         modified = metadata.modified().orElse(object.modified());
+    }
+
+    static Optional<ForeignEntry> foreign(String name, ObjectStat object) {
+        return ForeignEntry.of(name, object.size(), object.attributes().headers(), object.attributes().metadata());
     }
 
     private static List<String> segments(String name) {
@@ -196,10 +204,31 @@ public final class ExportedFile {
     boolean setAttributes(Path file) throws IOException {
         Posix.setTimes(file, metadata.accessed().orElse(modified), modified);
         if (type != FileStatus.LINK) {
+            setExtended(file);
             Files.setAttribute(file, "unix:mode", permissions, NOFOLLOW_LINKS);
         }
         boolean group = setId(file, "unix:gid", metadata.gid());
         return setId(file, "unix:uid", metadata.uid()) && group;
+    }
+
+    /** Only those of the user namespace: others can grant privileges. */
+    private void setExtended(Path file) {
+        extended.forEach((name, value) -> {
+            try {
+                if (name.startsWith(StoredAttributes.NAMESPACE)) {
+                    Files.setAttribute(file, "user:" + name.substring(StoredAttributes.NAMESPACE.length()), value,
+                            NOFOLLOW_LINKS);
+                }
+            } catch (IOException | IllegalArgumentException _) {
+                // The comparison reports what is missing.
+            }
+        });
+    }
+
+    /** The names of the object's extended attributes that the file lacks. */
+    List<String> missingAttributes() throws IOException {
+        List<String> present = extended.isEmpty() ? List.of() : Posix.attributeNames(path);
+        return extended.keySet().stream().filter(name -> !present.contains(name)).toList();
     }
 
     private static boolean setId(Path file, String attribute, Optional<Integer> id) throws IOException {

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * Owner, group, mode and times of a file as an object's user metadata. It is written under the names of rclone and of AWS DataSync,
- * and read from those and from the names of s3fs and s3cmd. A value that cannot be parsed counts as absent.
+ * and read from those and from the names of s3fs, s3cmd and mc. A value that cannot be parsed counts as absent.
  */
 public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Optional<Integer> gid,
         Optional<Instant> modified,
@@ -68,7 +68,8 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
     /** @param folder whether the key ends in a slash */
     public static FileMetadata read(Map<String, String> metadata, boolean folder) {
         Map<String, String> all = new HashMap<>();
-        for (String pair : metadata.getOrDefault("s3cmd-attrs", "").split("/", -1)) {
+        for (String pair : (metadata.getOrDefault("mc-attrs", "") + "/" + metadata.getOrDefault("s3cmd-attrs", ""))
+                .split("/", -1)) {
             int colon = pair.indexOf(':');
             if (colon > 0) {
                 all.put(pair.substring(0, colon), pair.substring(colon + 1));
@@ -96,10 +97,20 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
     /** rclone's name comes first: {@code rclone touch} updates only that one. */
     public static Optional<Instant> time(Map<String, String> all, String name) {
         return parse(all, name,
-                text -> NUMBER.matcher(text).matches() ? instant(text, 0) : OffsetDateTime.parse(text).toInstant())
+                FileMetadata::instant)
                 .or(() -> parse(all, "file-" + name, text -> text.endsWith("ns")
                         ? instant(text.substring(0, text.length() - 2), NANO_DIGITS)
                         : instant(text, MILLI_DIGITS)));
+    }
+
+    private static Instant instant(String text) {
+        // mc writes a count of nanoseconds behind a '#'.
+        int hash = text.indexOf('#');
+        if (hash > 0) {
+            return Instant.ofEpochSecond(Long.parseLong(text.substring(0, hash)),
+                    Long.parseLong(text.substring(hash + 1)));
+        }
+        return NUMBER.matcher(text).matches() ? instant(text, 0) : OffsetDateTime.parse(text).toInstant();
     }
 
     private static Instant instant(String number, int fractionDigits) {

@@ -11,15 +11,16 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
-import io.spillway.transfer.EtagDigest;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.PartsDigest;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.Transfer;
@@ -135,8 +136,34 @@ public final class FolderExport implements Transfer {
             return name;
         }
 
-        private ExportedFile file(ObjectStat object) {
-            return new ExportedFile(destination.root(), destination.permissions(), name, object);
+        /** Other tools' folders and links get their own names, unless another object has that name. */
+        private ExportedFile file(ObjectStat object) throws ObjectStoreException {
+            Optional<ForeignEntry> foreign = ExportedFile.foreign(name, object);
+            String plain = foreign.map(ForeignEntry::name).orElse(name);
+            Optional<ObjectStat> rival = plain.equals(name) ? Optional.empty() : find(plain);
+            if (foreign.filter(entry -> !entry.isFolder()).isPresent()) {
+                return file(rival.isPresent() || bucket.hasFolder(plain) ? name : plain, object);
+            }
+            if (!isFolder(name, object) || (rival.isPresent() && !isFolder(plain, rival.get()))) {
+                return file(name, object);
+            }
+            // All markers of one folder must agree on its attributes.
+            return file(plain + "/", find(plain + "/").or(() -> rival).orElse(object));
+        }
+
+        private ExportedFile file(String path, ObjectStat object) {
+            return new ExportedFile(destination.root(), destination.permissions(), path, object);
+        }
+
+        /** As in the mount, any empty object yields to a folder of its name. */
+        private boolean isFolder(String relative, ObjectStat object) throws ObjectStoreException {
+            return object.size() == 0 && !relative.endsWith("/")
+                    && (ExportedFile.foreign(relative, object).isPresent() || bucket.hasFolder(relative));
+        }
+
+        private Optional<ObjectStat> find(String relative) throws ObjectStoreException {
+            Optional<ObjectKey> other = bucket.key(relative);
+            return other.isPresent() ? bucket.current(other.get()) : Optional.empty();
         }
 
         private boolean isForbidden(ExportedFile file) {
@@ -176,16 +203,17 @@ public final class FolderExport implements Transfer {
             try (ObjectContent content = bucket.open(key)) {
                 return Optional.of(content.stat());
             } catch (ObjectStoreException e) {
-                reportSegments(e, tally);
+                reportUnreadable(e, tally);
                 return Optional.empty();
             }
         }
 
-        private void reportSegments(ObjectStoreException failure, Tally tally) throws ObjectStoreException {
+        private void reportUnreadable(ObjectStoreException failure, Tally tally) throws ObjectStoreException {
             if (failure instanceof ObjectStoreException.Unavailable) {
                 throw failure;
             }
-            tally.report(Kind.UNREADABLE, name, "its Swift segments cannot be read: " + failure.getMessage());
+            tally.report(Kind.UNREADABLE, name,
+                    "its content or its Swift segments cannot be read: " + failure.getMessage());
         }
 
         private boolean isKept(ExportedFile file, FileStatus existing) {
@@ -234,7 +262,7 @@ public final class FolderExport implements Transfer {
             } catch (ObjectStoreException.NoSuchKey _) {
                 tally.report(Kind.VANISHED, name, "");
             } catch (ObjectStoreException.InvalidPart e) {
-                reportSegments(e, tally);
+                reportUnreadable(e, tally);
             } catch (ObjectStoreException.Archived _) {
                 reportArchived(tally);
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Shredded | ObjectStoreException.KeyRefused e) {
@@ -262,23 +290,25 @@ public final class FolderExport implements Transfer {
             }
         }
 
-        /** An ETag that an import brought from an encrypted source is no MD5, and cannot be told from a difference. */
+        /** An imported ETag need not be an MD5, so only the object's bytes can show a difference. */
         private boolean hasContents(ExportedFile file, ObjectStat object) throws IOException, ObjectStoreException {
-            return !request.has(Option.CHECKSUM) || SourceFile
-                    .etag(file.path(), FileStatus.of(file.path()), object.partSizes(), throttle)
-                    .equals(isManifest(object) ? joinedMd5() : object.etag());
+            if (!request.has(Option.CHECKSUM)) {
+                return true;
+            }
+            String etag = SourceFile.etag(file.path(), FileStatus.of(file.path()), object.partSizes(), throttle);
+            return (!isManifest(object) && etag.equals(object.etag())) || etag.equals(computeEtag(object.partSizes()));
         }
 
-        private String joinedMd5() throws IOException, ObjectStoreException {
-            EtagDigest digest = new EtagDigest(List.of());
+        private String computeEtag(List<Long> partSizes) throws IOException, ObjectStoreException {
+            PartsDigest digest = new PartsDigest(ChecksumAlgorithm.MD5, partSizes);
             ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
             try (ObjectContent content = bucket.open(key)) {
                 while (content.read(buffer.clear()) >= 0) {
                     throttle.pass(buffer.position());
-                    digest.update(buffer.flip());
+                    digest.update(buffer.array(), buffer.position());
                 }
             }
-            return digest.finish();
+            return digest.etag();
         }
 
         @Override
@@ -296,6 +326,10 @@ public final class FolderExport implements Transfer {
                 if (existing.isEmpty()) {
                     tally.report(Kind.MISSING, name, "");
                 } else if (difference.isEmpty() && hasContents(file, object)) {
+                    List<String> missing = file.missingAttributes();
+                    if (!missing.isEmpty()) {
+                        tally.report(Kind.EXTENDED_ATTRIBUTES, name, String.join(", ", missing));
+                    }
                     tally.add(Count.IDENTICAL, object.size());
                     return;
                 } else {
@@ -304,7 +338,7 @@ public final class FolderExport implements Transfer {
             } catch (IOException e) {
                 tally.report(Kind.MISSING, name, Posix.reason(e));
             } catch (ObjectStoreException e) {
-                reportSegments(e, tally);
+                reportUnreadable(e, tally);
             }
             tally.add(Count.DIFFERENT, object.size());
         }

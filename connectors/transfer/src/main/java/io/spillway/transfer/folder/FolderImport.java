@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +55,7 @@ public final class FolderImport implements Transfer {
     private final BucketWriter writer;
     private final Forecast forecast;
     private final Throttle throttle;
+    private volatile boolean sawReads;
 
     public FolderImport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
             BucketWriter writer, Forecast forecast, Throttle throttle) {
@@ -103,12 +106,10 @@ public final class FolderImport implements Transfer {
             throw new TransferException.Unreachable(unreadable(e));
         }
         return () -> {
-            for (Optional<Entry> entry = walk.next(); entry.isPresent(); entry = walk.next()) {
+            Optional<Entry> entry = walk.next();
+            if (entry.isPresent()) {
                 throttle.check();
-                Optional<Item> item = item(entry.get(), rootMode);
-                if (item.isPresent()) {
-                    return item;
-                }
+                return Optional.of(item(entry.get(), rootMode));
             }
             requireMounted();
             return Optional.empty();
@@ -120,22 +121,40 @@ public final class FolderImport implements Transfer {
         Path _ = allowed.open(folder);
     }
 
-    private Optional<Item> item(Entry entry, int rootMode) throws TransferException {
+    private Item item(Entry entry, int rootMode) throws TransferException {
         return switch (entry) {
             case Entry.LeftOut(String name, Kind kind, String detail) -> {
                 requireMounted();
-                yield Optional.of(new Skipped(name, kind, detail));
+                yield new Skipped(name, kind, detail);
             }
             case Entry.Found found when found.status().type() == FileStatus.FOLDER && !found.emptyFolder()
                     && !request.has(Option.ALL_FOLDERS) && (rootMode & ~found.status().mode() & SHARED) == 0 ->
-                Optional.empty();
-            case Entry.Found found -> Optional.of(bucket.key(found.name())
+                new FileOmissions(found);
+            case Entry.Found found -> bucket.key(found.name())
                     .<Item>map(key -> writer.tooLarge(found.status().length())
                             .<Item>map(why -> new Skipped(found.name(), Kind.TOO_LARGE, why))
                             .orElseGet(() -> new File(found, key)))
                     .orElseGet(() -> new Skipped(found.name(), Kind.BAD_NAME,
-                            "a key has at most " + ObjectKey.MAX_BYTES + " bytes")));
+                            "a key has at most " + ObjectKey.MAX_BYTES + " bytes"));
         };
+    }
+
+    @Override
+    public List<Notice> planned() {
+        List<Notice> notices = new ArrayList<>(forecast.notices());
+        if (!sawReads) {
+            notices.add(
+                    new Notice(
+                            "No file has an access time after its last change, so object.idle counts from that change."
+                                    + " If the share does not record reads (noatime), files in use will look idle.",
+                            false));
+        }
+        return notices;
+    }
+
+    @Override
+    public boolean mayLock() {
+        return forecast.mayLock();
     }
 
     @Override
@@ -146,6 +165,18 @@ public final class FolderImport implements Transfer {
     /** The store has no time before 1970, and none in the future. The metadata keeps the true one. */
     private static Instant lastModified(FileStatus file) {
         return file.modified().isBefore(Instant.EPOCH) ? Instant.EPOCH : file.modified().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** Folders and links have none, because every walk reads them. */
+    private Optional<Instant> lastRead(FileStatus file) {
+        return Optional.of(Collections.min(List.of(file.accessed(), forecast.clock().instant())))
+                .filter(read -> file.type() == FileStatus.FILE && read.isAfter(file.modified()));
+    }
+
+    /** Whether the access time stems from the import that wrote the object. Only root and the owner read without a trace. */
+    private static boolean isOwnRead(FileStatus file, ObjectStat object) throws IOException {
+        return Duration.between(object.version().written(), file.accessed()).abs().toMinutes() == 0
+                && !List.of(0, file.uid()).contains(FileStatus.read(Path.of("/proc/self")).uid());
     }
 
     private final class File implements Item {
@@ -170,6 +201,9 @@ public final class FolderImport implements Transfer {
                 return;
             }
             tally.add(Count.TOTAL, file.length());
+            if (lastRead(file).isPresent()) {
+                sawReads = true;
+            }
             describe(tally);
             Optional<ObjectStat> object = bucket.current(key);
             if (object.isPresent() && difference(object.get(), file).isEmpty()) {
@@ -178,6 +212,7 @@ public final class FolderImport implements Transfer {
                 reportKept(tally, object.get());
             } else {
                 tally.add(object.isPresent() ? Count.CHANGED : Count.NEW, file.length());
+                forecast.locks().planNew(ObjectLock.NONE, lastModified(file));
                 forecast.count(facts(file).withTags(tags(object).pairs()), tally);
                 if (object.isPresent() && forecast.matters()) {
                     bucket.displaced(object.get(), lastModified(file), forecast.clock().instant())
@@ -201,6 +236,9 @@ public final class FolderImport implements Transfer {
                         | ObjectStoreException.NoSuchKey _) {
                     // The file or the object has changed since it was looked at.
                     throttle.check();
+                } catch (ObjectStoreException.RetentionTooLong e) {
+                    tally.report(Kind.UNWRITABLE, name(), String.valueOf(e.getMessage()));
+                    return;
                 } catch (IOException e) {
                     requireMounted();
                     tally.report(e instanceof NoSuchFileException ? Kind.VANISHED : Kind.UNREADABLE, name(),
@@ -214,6 +252,10 @@ public final class FolderImport implements Transfer {
         private void copy(FileStatus file, Tally tally) throws IOException, TransferException, ObjectStoreException {
             Optional<ObjectStat> object = bucket.current(key);
             if (object.isPresent() && difference(object.get(), file).isEmpty() && hasContents(object.get(), file)) {
+                Optional<Instant> read = lastRead(file);
+                if (read.isPresent() && !isOwnRead(file, object.get())) {
+                    writer.noteRead(object.get(), read.get());
+                }
                 tally.add(writer.wrote(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
             } else if (object.isPresent() && isKept(object.get(), file)) {
                 reportKept(tally, object.get());
@@ -224,8 +266,10 @@ public final class FolderImport implements Transfer {
                 try (BucketWriter.Write write = writer.begin(file.length());
                         SourceFile source = SourceFile.open(entry.path(), file)) {
                     PutRequest put = new PutRequest(writer.name(), key, attributes(file, source), tags(object),
-                            Set.of(), Optional.empty(), unchanged, ObjectLock.NONE);
-                    tally.add(Count.COPIED, write.put(put, SourceHistory.of(file.modified()), source).size());
+                            Set.of(), Optional.empty(), unchanged,
+                            forecast.locks().of(ObjectLock.NONE, lastModified(file)));
+                    tally.add(Count.COPIED,
+                            write.put(put, SourceHistory.of(file.modified()).readAt(lastRead(file)), source).size());
                 }
             }
             describe(tally);
@@ -300,6 +344,7 @@ public final class FolderImport implements Transfer {
         }
 
         private void describe(Tally tally) {
+            new FileOmissions(entry).plan(tally);
             if (entry.status().type() == FileStatus.LINK) {
                 tally.report(Kind.SYMBOLIC_LINK, name(), "");
             } else if (entry.emptyFolder()) {
@@ -319,7 +364,8 @@ public final class FolderImport implements Transfer {
         private Facts facts(FileStatus file) {
             return bucket.facts(key, FileMetadata.write(file)).withSize(file.length()).withCreated(lastModified(file))
                     .withTags(Map.of())
-                    .withLockedUntil(Instant.MIN);
+                    .withLastRead(lastRead(file).orElse(lastModified(file)))
+                    .withLockedUntil(forecast.locks().expected(ObjectLock.NONE, lastModified(file)).until());
         }
     }
 }

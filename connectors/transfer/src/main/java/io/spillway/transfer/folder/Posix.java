@@ -13,15 +13,17 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The calls of Linux that Java's file API lacks: opening a file without updating its access time or blocking on a pipe, link
- * targets as bytes, and exact times before 1970.
+ * targets as bytes, extended attributes of all namespaces, and exact times before 1970.
  */
 final class Posix {
     /** The same on x86-64 and AArch64. */
@@ -34,6 +36,7 @@ final class Posix {
     private static final int ENOENT = 2;
     private static final int EINTR = 4;
     private static final int EACCES = 13;
+    private static final int EOPNOTSUPP = 95;
     /** Including the terminating zero. */
     static final int PATH_MAX = 4096;
 
@@ -47,6 +50,8 @@ final class Posix {
     private static final MethodHandle SYMLINK = function("symlink", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
     private static final MethodHandle UTIMENSAT = function("utimensat",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
+    private static final MethodHandle LLISTXATTR = function("llistxattr",
+            FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
     private static final MethodHandle STRERROR = function("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
 
     private Posix() {}
@@ -101,6 +106,23 @@ final class Posix {
             MemorySegment target = arena.allocate(PATH_MAX);
             long length = call(arena, link, state -> (long) READLINK.invokeExact(state, name, target, (long) PATH_MAX));
             return target.asSlice(0, length).toArray(JAVA_BYTE);
+        }
+    }
+
+    /** The names of a file's extended attributes, among which Linux shows ACLs. Does not follow a symbolic link. */
+    static List<String> attributeNames(Path file) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment name = string(arena, FileNames.bytes(file));
+            long size = call(arena, file, state -> {
+                long needed = (long) LLISTXATTR.invokeExact(state, name, MemorySegment.NULL, 0L);
+                return needed < 0 && state.get(JAVA_INT, ERRNO) == EOPNOTSUPP ? 0 : needed;
+            });
+            if (size == 0) {
+                return List.of();
+            }
+            MemorySegment names = arena.allocate(size);
+            long length = call(arena, file, state -> (long) LLISTXATTR.invokeExact(state, name, names, size));
+            return List.of(new String(names.asSlice(0, length).toArray(JAVA_BYTE), UTF_8).split("\0"));
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.line.pace.Throttle;
-import io.spillway.transfer.EtagDigest;
+import io.spillway.transfer.PartsDigest;
 
 /** The bytes of a file, link or folder as the body of a write. The last read fails if the file has changed since it was listed. */
 abstract class SourceFile implements ObjectSource, Closeable {
@@ -58,15 +58,15 @@ abstract class SourceFile implements ObjectSource, Closeable {
 
     /** Reads a file to compute the ETag that it would have with these parts. */
     static String etag(Path path, FileStatus listed, List<Long> partSizes, Throttle throttle) throws IOException {
-        EtagDigest digest = new EtagDigest(partSizes);
+        PartsDigest digest = new PartsDigest(ChecksumAlgorithm.MD5, partSizes);
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(listed.size(), 1, BLOCK));
         try (SourceFile file = open(path, listed)) {
             while (file.read(buffer.clear()) >= 0) {
                 throttle.pass(buffer.position());
-                digest.update(buffer.flip());
+                digest.update(buffer.array(), buffer.position());
             }
         }
-        return digest.finish();
+        return digest.etag();
     }
 
     /** The user metadata that derives from these bytes. */

@@ -81,7 +81,9 @@ final class JobText {
         request.options().stream().sorted().forEach(option -> lines.add(line("option", option)));
         lines.add(line("progress", progress.phase(), progress.cursor(), progress.copying().toMillis(),
                 progress.survey().free(), progress.survey().headroom()));
-        progress.survey().notices().forEach(notice -> lines.add(line("notice", notice.text(), notice.warning())));
+        progress.survey().notices()
+                .forEach(notice -> lines
+                        .add(line("notice", notice.text(), notice.warning()) + (notice.locks() ? " true" : "")));
         for (Phase phase : Phase.values()) {
             Tally tally = progress.of(phase);
             Arrays.stream(Count.values()).filter(count -> tally.get(count).objects() > 0).forEach(
@@ -109,7 +111,8 @@ final class JobText {
         all(lines, "found").forEach(it -> tally(tallies, it).add(Finding.Kind.valueOf(it.text(2)), it.number(3)));
         Words at = one(lines, "progress");
         Survey survey = new Survey(
-                all(lines, "notice").map(it -> new Notice(it.text(1), Boolean.parseBoolean(it.text(2)))).toList(),
+                all(lines, "notice").map(it -> new Notice(it.text(1), Boolean.parseBoolean(it.text(2)),
+                        it.all().size() > 3 && Boolean.parseBoolean(it.text(3)))).toList(),
                 at.number(4), at.number(5));
         Words job = one(lines, "job");
         return new TransferJob(id, request, Instant.parse(job.text(1)), JobState.valueOf(job.text(2)), job.number(3),

@@ -41,9 +41,9 @@ final class OrderedPool implements AutoCloseable {
         void apply(Item item, Tally tally) throws TransferException, ObjectStoreException;
     }
 
-    record Result(String name, Tally tally) {}
+    record Result(String name, String cursor, Tally tally) {}
 
-    private record Pending(String name, int weight, Future<Tally> tally) {}
+    private record Pending(String name, String cursor, int weight, Future<Tally> tally) {}
 
     OrderedPool(int threads, Step step) {
         this.workers = Executors.newFixedThreadPool(threads,
@@ -62,7 +62,7 @@ final class OrderedPool implements AutoCloseable {
     void submit(Item item) {
         long number = submitted++;
         weight += item.weight();
-        pending.add(new Pending(item.name(), item.weight(), workers.submit(() -> {
+        pending.add(new Pending(item.name(), item.cursor(), item.weight(), workers.submit(() -> {
             if (number > firstFailure.get()) {
                 throw new CancellationException("an earlier item has failed");
             }
@@ -86,7 +86,7 @@ final class OrderedPool implements AutoCloseable {
         try {
             Tally tally = oldest.tally().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             weight -= pending.remove().weight();
-            return Optional.of(new Result(oldest.name(), tally));
+            return Optional.of(new Result(oldest.name(), oldest.cursor(), tally));
         } catch (TimeoutException _) {
             return Optional.empty();
         } catch (ExecutionException e) {

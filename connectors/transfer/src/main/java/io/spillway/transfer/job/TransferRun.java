@@ -87,11 +87,14 @@ final class TransferRun {
 
     private void advance(Transfer transfer) throws TransferException, ObjectStoreException, InterruptedException {
         if (progress.phase() == Phase.PLAN) {
+            if (transfer.mayLock()) {
+                progress = Progress.NONE;
+            }
+            boolean seesAll = progress.cursor().isEmpty();
             progress = progress.with(transfers.survey(transfer));
             pass(transfer, Item::plan);
-            // After a restart this runner has not seen all names.
-            if (job.progress().cursor().isEmpty()) {
-                progress = progress.with(progress.survey().and(excludes.unmatched()));
+            if (seesAll) {
+                progress = progress.with(progress.survey().and(excludes.unmatched()).and(transfer.planned()));
             }
             run.checkpoint(now -> now.with(progress.begin(Phase.COPY)).in(JobState.READY));
             return;
@@ -167,6 +170,9 @@ final class TransferRun {
         private long counted = passed;
 
         void add(OrderedPool.Result result) {
+            if (!transfers.hasLevel25()) {
+                result.tally().drop(Finding.Kind::needsLevel25);
+            }
             Map<Finding.Kind, Long> before = result.tally().findings().isEmpty()
                     ? Map.of()
                     : new HashMap<>(tally.found());
@@ -178,7 +184,7 @@ final class TransferRun {
                 }
             }
             tally.addAll(result.tally());
-            cursor = result.name();
+            cursor = transfers.hasLevel25() ? result.cursor() : result.name();
             if (progress.phase() == Phase.COPY) {
                 counted += result.tally().get(Tally.Count.COPIED).bytes();
                 copied.accept(result.tally().get(Tally.Count.COPIED));

@@ -1,8 +1,11 @@
 package io.spillway.transfer.job;
 
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -16,6 +19,7 @@ import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.Forecast;
 import io.spillway.transfer.bucket.FreeSpace;
+import io.spillway.transfer.bucket.ImportLocks;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FolderExport;
@@ -33,14 +37,15 @@ import io.spillway.transfer.s3.S3Source;
  */
 public record Transfers(ObjectStore store, ObjectImports imports, Tiering tiering, AllowedFolders sources,
         AllowedFolders destinations,
-        int threads, InstantSource clock) {
+        int threads, InstantSource clock, FormatLevels levels) {
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle)
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
         Bucket bucket = new Bucket(store, request, tiering.losses());
         BucketWriter writer = new BucketWriter(store, imports, request, job.id(), job.begun(), space, throttle,
                 threads);
-        Forecast forecast = new Forecast(tiering.governing(request.account(), request.bucket()), clock);
+        Forecast forecast = new Forecast(tiering.governing(request.account(), request.bucket()), clock,
+                new ImportLocks(request, bucket.defaultRetention(), clock));
         return switch (request.route()) {
             case Route.FromFolder(Folder folder) ->
                 new FolderImport(request, folder, sources, bucket, writer, forecast, throttle);
@@ -61,6 +66,15 @@ public record Transfers(ObjectStore store, ObjectImports imports, Tiering tierin
         }
         Tiering.Capacity capacity = tiering.capacity();
         long headroom = FreeSpace.headroom(capacity);
-        return new Survey(transfer.check(), capacity.free() - headroom, headroom);
+        return new Survey(transfer.check(), capacity.free() - headroom, headroom).and(hasLevel25()
+                ? List.of()
+                : List.of(new Transfer.Notice(
+                        "ACLs, extended attributes, hard links, source encryption and what the source withholds"
+                                + " are not copied. They are counted only after spillway cluster upgrade finish.",
+                        false)));
+    }
+
+    boolean hasLevel25() {
+        return levels.current().isAtLeast(FormatLevel.V25);
     }
 }

@@ -55,6 +55,8 @@ final class DirectRequests implements ExecutionInterceptor {
     private final String token;
     private volatile @Nullable Route route;
 
+    private volatile String server = "";
+
     private record Route(SdkHttpRequest bucket, String host, String path, SignatureV4 signature) {}
 
     /** @param token of a session; blank for none */
@@ -81,6 +83,16 @@ final class DirectRequests implements ExecutionInterceptor {
                 throw new IllegalStateException("every Java has HMAC-SHA256", e);
             }
         }
+    }
+
+    @Override
+    public void afterTransmission(Context.AfterTransmission context, ExecutionAttributes attributes) {
+        context.httpResponse().firstMatchingHeader("Server").ifPresent(name -> server = name);
+    }
+
+    /** How the service named itself in its last answer to the SDK. */
+    String server() {
+        return server;
     }
 
     Optional<SourceHeaders> head(SourceVersion version, Map<String, String> query) {

@@ -12,11 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.Change;
-import io.spillway.cluster.api.object.ObjectLock.LegalHold;
-import io.spillway.cluster.api.object.ObjectLock.Mode;
-import io.spillway.cluster.api.object.ObjectLock.Retention;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing.Entry;
 import io.spillway.cluster.api.object.ObjectReader.VersionListing.Version;
 import io.spillway.cluster.api.object.ObjectStat;
@@ -37,22 +35,22 @@ import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.Forecast;
+import io.spillway.transfer.folder.FileMetadata;
 import io.spillway.transfer.s3.S3Failures.ObjectFailure;
 
 /**
  * One key of an S3 source. If a version cannot be copied, the later ones are not copied either: it could never be put in its place
  * afterwards.
- *
- * @param versions oldest first
  */
-record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, TransferRequest request, S3Source source,
+record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, TransferRequest request, S3Source source,
+        SourceOmissions omissions,
         Bucket bucket, BucketWriter writer, Forecast forecast, Throttle throttle) implements Transfer.Item {
     /** S3 refuses requests from a clock that differs by more. */
     private static final Duration MAX_SKEW = Duration.ofMinutes(15);
 
     @Override
     public int weight() {
-        return versions.size();
+        return versions().size();
     }
 
     private VersionMatch match() throws ObjectStoreException {
@@ -63,7 +61,7 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
                 lost.add(entry);
             }
         }
-        return new VersionMatch(versions, entries, lost);
+        return new VersionMatch(versions(), entries, lost);
     }
 
     private boolean isKept(VersionMatch match) {
@@ -71,15 +69,42 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
     }
 
     /** The index of the first version to copy. To overwrite what a client wrote, the source's latest version comes once more. */
-    private int first(VersionMatch match) {
+    private int first(VersionMatch match) throws TransferException, ObjectStoreException {
         if (isKept(match)) {
-            return versions.size();
+            return versions().size();
         }
-        return match.isNewerInBucket() ? Math.min(match.next(), versions.size() - 1) : match.next();
+        return match.isNewerInBucket() || (request.has(Option.OVERWRITE) && hasOtherHeaders(match))
+                ? Math.min(match.next(), versions().size() - 1)
+                : match.next();
+    }
+
+    private boolean hasOtherHeaders(VersionMatch match) throws TransferException, ObjectStoreException {
+        Optional<ObjectStat> copy = copyOf(versions().size() - 1, match);
+        try {
+            return copy.isPresent()
+                    && !source.head(versions().getLast()).differences(copy.get().attributes()).isEmpty();
+        } catch (ObjectFailure _) {
+            // The comparison reports it.
+            return false;
+        }
+    }
+
+    private Optional<ObjectStat> copyOf(int index, VersionMatch match) throws ObjectStoreException {
+        return match.copy(index).isPresent() ? stat(match.copy(index).get()) : Optional.empty();
+    }
+
+    /** Oldest first. */
+    private List<SourceVersion> versions() {
+        return listed.versions();
+    }
+
+    @Override
+    public String cursor() {
+        return listed.cursor();
     }
 
     private void count(Tally tally) {
-        for (SourceVersion version : versions) {
+        for (SourceVersion version : versions()) {
             tally.add(Count.TOTAL, version.size());
             if (version.marker()) {
                 tally.add(Count.MARKERS, 0);
@@ -87,7 +112,8 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
         }
     }
 
-    private void reportKept(VersionMatch match, Tally tally) {
+    private void describe(VersionMatch match, Tally tally) {
+        listed.omission().ifPresent(detail -> tally.report(Kind.UNLISTED, name, detail));
         if (isKept(match)) {
             tally.report(Kind.NEWER, name, "the bucket's latest version is not the source's");
         }
@@ -97,62 +123,93 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
     public void plan(Tally tally) throws TransferException, ObjectStoreException {
         count(tally);
         VersionMatch match = match();
-        reportKept(match, tally);
+        describe(match, tally);
         int first = first(match);
-        if (forecast.matters() && first < versions.size() && match.latest().isPresent()) {
+        if (forecast.matters() && first < versions().size() && match.latest().isPresent()) {
             Optional<ObjectStat> current = stat(match.latest().get());
             if (current.isPresent()) {
-                bucket.displaced(current.get(), versions.get(first).modified(), forecast.clock().instant())
+                bucket.displaced(current.get(), versions().get(first).modified(), forecast.clock().instant())
                         .filter(forecast::expires).ifPresent(facts -> forecast.count(facts, tally));
             }
         }
-        for (int i = 0; i < versions.size(); i++) {
-            SourceVersion version = versions.get(i);
+        for (int i = 0; i < versions().size(); i++) {
+            SourceVersion version = versions().get(i);
             if (i >= first) {
                 tally.add(version.id().isEmpty() && match.latest().isPresent() ? Count.CHANGED : Count.NEW,
                         version.size());
-                try {
-                    if (ObjectStat.isArchive(version.storageClass()) && !source.head(version).isRestored()) {
-                        tally.report(Kind.ARCHIVED, name, version + " is in " + version.storageClass());
-                    }
-                    if (forecast.matters() && !version.marker()) {
-                        forecast.count(facts(i), tally);
-                    }
-                } catch (ObjectFailure e) {
-                    tally.report(e.kind(), name, version + ": " + e.getMessage());
-                }
             } else if (match.copy(i).isPresent()) {
                 tally.add(Count.UNCHANGED, version.size());
+            }
+            try {
+                if (!version.marker()) {
+                    inspect(i, i >= first, match, tally);
+                }
+            } catch (ObjectFailure e) {
+                tally.report(e.kind(), name, version + ": " + e.getMessage());
             }
         }
     }
 
-    private Facts facts(int index) throws TransferException, ObjectFailure {
+    /** Plans what a listing does not tell. */
+    private void inspect(int index, boolean copied, VersionMatch match, Tally tally)
+            throws TransferException, ObjectStoreException, ObjectFailure {
+        SourceVersion version = versions().get(index);
+        boolean archived = copied && ObjectStat.isArchive(version.storageClass());
+        boolean judged = copied && forecast.matters();
+        if (!archived && !judged && !forecast.locks().hasDefault() && !omissions.inspectsNext()) {
+            return;
+        }
+        SourceHeaders headers = source.head(version);
+        omissions.report(name, version, headers, source.refusesTags() && source.tags(version).isEmpty(), tally);
+        if (archived && !headers.isRestored()) {
+            tally.report(Kind.ARCHIVED, name, version + " is in " + version.storageClass());
+        }
+        ObjectLock lock = headers.lock();
+        if (copied) {
+            forecast.locks().planNew(lock, version.modified());
+        } else {
+            copyOf(index, match)
+                    .ifPresent(copy -> forecast.locks().missing(lock, copy.lock()).forEach(forecast.locks()::plan));
+        }
+        if (judged) {
+            forecast.count(facts(index, () -> headers), tally);
+        }
+    }
+
+    /** S3 does not tell when an object was read, but the tool that uploaded it may have. */
+    private static Optional<Instant> lastRead(SourceVersion version, SourceHeaders headers) {
+        return FileMetadata.read(headers.attributes().metadata(), false).accessed()
+                .filter(version.modified()::isBefore);
+    }
+
+    private Facts facts(int index, SourceLine.Request<SourceHeaders> head) throws TransferException, ObjectFailure {
         throttle.check();
-        SourceVersion version = versions.get(index);
-        Facts.Place place = new Facts.Place(versions.size() - index,
-                index + 1 < versions.size() ? versions.get(index + 1).modified() : null, version.marker());
+        SourceVersion version = versions().get(index);
+        Facts.Place place = new Facts.Place(versions().size() - index,
+                index + 1 < versions().size() ? versions().get(index + 1).modified() : null, version.marker());
         if (version.marker()) {
             return bucket.facts(key, Map.of()).withSize(0).withCreated(version.modified()).withPlace(place);
         }
-        SourceHeaders headers = source.head(version);
+        SourceHeaders headers = head.send();
         return bucket.facts(key, headers.attributes().metadata()).withSize(version.size())
-                .withCreated(version.modified()).withTags(source.tags(version).pairs())
-                .withLockedUntil(headers.lock().until()).withPlace(place);
+                .withCreated(version.modified()).withTags(source.tags(version).orElse(Tags.NONE).pairs())
+                .withLastRead(lastRead(version, headers).orElse(version.modified()))
+                .withLockedUntil(forecast.locks().expected(headers.lock(), version.modified()).until())
+                .withPlace(place);
     }
 
     @Override
     public void copy(Tally tally) throws TransferException, ObjectStoreException {
         count(tally);
         VersionMatch match = match();
-        reportKept(match, tally);
+        describe(match, tally);
         int first = first(match);
         WriteCondition condition = match.latest().orElse(null) instanceof Version latest
                 ? new WriteCondition.IfMatch(latest.stat().etag())
                 : WriteCondition.IF_ABSENT;
-        for (int i = 0; i < versions.size(); i++) {
+        for (int i = 0; i < versions().size(); i++) {
             throttle.check();
-            SourceVersion version = versions.get(i);
+            SourceVersion version = versions().get(i);
             try {
                 if (i >= first) {
                     condition = append(version, condition, tally);
@@ -162,7 +219,7 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
                 }
             } catch (ObjectFailure e) {
                 boolean stops = i >= first && e.kind() != Kind.VANISHED;
-                int later = stops ? versions.size() - 1 - i : 0;
+                int later = stops ? versions().size() - 1 - i : 0;
                 tally.report(e.kind(), name, version + ": " + e.getMessage()
                         + (later > 0 ? "; later versions that wait for it: " + later : ""));
                 if (stops) {
@@ -185,25 +242,29 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
             return WriteCondition.IF_ABSENT;
         }
         List<Long> parts = source.partSizes(version);
-        SourceHistory history = history(version, parts);
+        SourceHistory history = new SourceHistory(version.modified(), Optional.of(version.storedEtag()), parts);
         try (BucketWriter.Write write = writer.begin(version.size())) {
             // Always asked for: a GET has no count of tags on some services, nor if the key may not read them.
-            SourceLine.Request<Tags> tags = source.line().overlap(() -> source.tags(version));
-            try (SourceBody body = new SourceBody(source, version, parts)) {
+            SourceLine.Request<Tags> tags = source.line().overlap(() -> source.tags(version).orElse(Tags.NONE));
+            try (SourceBody body = new SourceBody(source, version, parts, request.options())) {
                 SourceHeaders headers = body.headers();
                 PutRequest put = new PutRequest(writer.name(), key, headers.attributes(), tags.send(),
-                        headers.checksums().keySet(), Optional.empty(), condition, headers.lock());
-                ObjectStat written = write.put(put, history, body);
+                        body.algorithms(), Optional.empty(), condition,
+                        forecast.locks().of(headers.lock(), version.modified()));
+                ObjectStat written = write.put(put, history.readAt(lastRead(version, headers)), body);
                 if (!body.isVerified()) {
-                    tally.report(Kind.UNVERIFIED, name, version.toString());
+                    tally.report(Kind.UNVERIFIED, name, version + ": " + body.evidence());
                 }
                 return new WriteCondition.IfMatch(written.etag());
             }
         } catch (SourceBody.Failed e) {
             throw e.unwrap();
         } catch (ObjectStoreException.ChecksumMismatch e) {
-            throw new ObjectFailure(Kind.UNREADABLE, "its bytes do not match its ETag or checksum: " + e.getMessage());
-        } catch (IOException | ObjectStoreException.WrongLength e) {
+            throw new ObjectFailure(Kind.UNREADABLE,
+                    e.algorithm() == ChecksumAlgorithm.MD5
+                            ? SourceBody.MISMATCH
+                            : "its bytes do not match its checksum: " + e.getMessage());
+        } catch (IOException | ObjectStoreException.WrongLength | IllegalArgumentException e) {
             throw new ObjectFailure(Kind.UNREADABLE, String.valueOf(e.getMessage()));
         } catch (ObjectStoreException.RetentionTooLong | ObjectStoreException.NotLocking e) {
             throw new ObjectFailure(Kind.UNWRITABLE, String.valueOf(e.getMessage()));
@@ -214,14 +275,6 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
 
     private static ObjectFailure changedByClient() {
         return new ObjectFailure(Kind.NEWER, "a client changed the key in the bucket meanwhile");
-    }
-
-    private static SourceHistory history(SourceVersion version, List<Long> parts) throws ObjectFailure {
-        try {
-            return new SourceHistory(version.modified(), Optional.of(version.etag()), parts);
-        } catch (IllegalArgumentException e) {
-            throw new ObjectFailure(Kind.UNREADABLE, String.valueOf(e.getMessage()));
-        }
     }
 
     /** The store keeps no time in the future, and a copy with another time would not be recognised again. */
@@ -242,14 +295,14 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
         boolean changed = found.filter(writer::wrote).isPresent();
         if (found.isPresent()) {
             ObjectStat stat = found.get();
-            Tags tags = tagsFor(version, stat);
+            Tags tags = tagsFor(source.tags(version), stat);
             try {
                 if (!tags.equals(stat.tags())) {
                     writer.tag(stat.ref(), tags);
                     changed = true;
                 }
                 for (Change change : bucket.locks()
-                        ? missing(source.head(version).lock(), stat.lock())
+                        ? forecast.locks().missing(source.head(version).lock(), stat.lock())
                         : List.<Change>of()) {
                     writer.lock(stat.ref(), change);
                     changed = true;
@@ -263,34 +316,16 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
     }
 
     /** Tags that only the copy has are kept, since a hold rule may depend on them. */
-    private Tags tagsFor(SourceVersion version, ObjectStat copy) throws TransferException, ObjectFailure {
-        Map<String, String> tags = new HashMap<>(request.has(Option.OVERWRITE) ? Map.of() : copy.tags().pairs());
-        tags.putAll(source.tags(version).pairs());
+    private Tags tagsFor(Optional<Tags> ofSource, ObjectStat copy) {
+        Map<String, String> tags = new HashMap<>(
+                request.has(Option.OVERWRITE) && ofSource.isPresent() ? Map.of() : copy.tags().pairs());
+        tags.putAll(ofSource.orElse(Tags.NONE).pairs());
         return new Tags(tags);
     }
 
     /** A listing leaves attributes out. Empty for a delete marker. */
     private Optional<ObjectStat> stat(Entry copy) throws ObjectStoreException {
         return copy instanceof Version version ? bucket.find(version.stat().ref()) : Optional.empty();
-    }
-
-    /** What it takes to lock the copy at least as firmly as its source. An import never weakens a lock. */
-    private List<Change> missing(ObjectLock wanted, ObjectLock has) {
-        List<Change> changes = new ArrayList<>();
-        Instant now = forecast.clock().instant();
-        wanted.retention().filter(retention -> retention.until().isAfter(now)).ifPresent(retention -> {
-            Retention ours = has.retention().filter(other -> other.until().isAfter(now))
-                    .orElse(new Retention(Mode.GOVERNANCE, Instant.MIN));
-            Retention firmer = new Retention(retention.mode() == Mode.COMPLIANCE ? Mode.COMPLIANCE : ours.mode(),
-                    retention.until().isAfter(ours.until()) ? retention.until() : ours.until());
-            if (!firmer.equals(ours)) {
-                changes.add(new Change.Retain(Optional.of(firmer)));
-            }
-        });
-        if (wanted.hold().equals(Optional.of(LegalHold.ON)) && !wanted.hold().equals(has.hold())) {
-            changes.add(new Change.Hold(LegalHold.ON));
-        }
-        return changes;
     }
 
     @Override
@@ -300,9 +335,9 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
         if (match.latest().orElse(null) instanceof Version current) {
             tally.add(Count.SHARED, current.stat().size());
         }
-        for (int i = 0; i < versions.size(); i++) {
+        for (int i = 0; i < versions().size(); i++) {
             throttle.check();
-            SourceVersion version = versions.get(i);
+            SourceVersion version = versions().get(i);
             try {
                 tally.add(compare(i, match, tally), version.size());
             } catch (ObjectFailure e) {
@@ -315,9 +350,9 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
 
     private Count compare(int index, VersionMatch match, Tally tally)
             throws TransferException, ObjectStoreException, ObjectFailure {
-        SourceVersion version = versions.get(index);
+        SourceVersion version = versions().get(index);
         if (match.copy(index).isEmpty()) {
-            if (forecast.matters() && forecast.expires(facts(index))) {
+            if (forecast.matters() && forecast.expires(facts(index, () -> source.head(version)))) {
                 return Count.EXPIRED;
             }
             tally.report(Kind.MISSING, name,
@@ -328,15 +363,19 @@ record ImportedKey(String name, ObjectKey key, List<SourceVersion> versions, Tra
         List<String> differences = new ArrayList<>();
         if (copy.isPresent()) {
             SourceHeaders headers = source.head(version);
-            if (!headers.attributes().equals(copy.get().attributes().visible())) {
-                differences.add("metadata");
+            List<String> names = headers.differences(copy.get().attributes());
+            if (!names.isEmpty()) {
+                differences.add(
+                        "metadata " + names + (index == versions().size() - 1 ? ", which --overwrite corrects" : ""));
             }
             // The copy phase has read the tags, so only a change since then is in question.
-            boolean untagged = headers.showsNoTags() && copy.get().tags().equals(Tags.NONE);
-            if (!untagged && !tagsFor(version, copy.get()).equals(copy.get().tags())) {
+            boolean untagged = headers.showsNoTags() && !source.refusesTags() && copy.get().tags().equals(Tags.NONE);
+            Optional<Tags> tags = untagged ? Optional.of(Tags.NONE) : source.tags(version);
+            omissions.report(name, version, headers, tags.isEmpty(), tally);
+            if (!tagsFor(tags, copy.get()).equals(copy.get().tags())) {
                 differences.add("tags");
             }
-            if (!missing(headers.lock(), copy.get().lock()).isEmpty()) {
+            if (!forecast.locks().missing(headers.lock(), copy.get().lock()).isEmpty()) {
                 differences.add("object lock");
             }
         }

@@ -50,7 +50,17 @@ final class S3Failures {
         return status(e) == 501 || status(e) == 405 || code(e).equals("NotImplemented");
     }
 
-    private static boolean isTemporary(SdkException e) {
+    /** Whether a valid key, or an anonymous caller, lacks a permission. */
+    static boolean isDenied(SdkException e) {
+        return (status(e) == 403 || status(e) == 401) && !mayConcernJob(e);
+    }
+
+    /** Whether other objects may fail alike. */
+    static boolean mayConcernJob(SdkException e) {
+        return isTemporary(e) || BAD_CREDENTIALS.contains(code(e)) || code(e).equals("NoSuchBucket");
+    }
+
+    static boolean isTemporary(SdkException e) {
         return status(e) == 0 || status(e) == 429 || status(e) >= 500 && status(e) != 501
                 || TEMPORARY.contains(code(e));
     }
@@ -77,19 +87,13 @@ final class S3Failures {
         return new TransferException.Refused(source + " answers " + code(e) + " (" + message(e) + "); " + remedy);
     }
 
-    /** The failure of one object; throws if it is that of the job. */
-    static ObjectFailure ofObject(SdkException e, String bucket) throws TransferException {
-        // A server that answers 500 for one damaged object must not hold up the rest. One that is down fails the next listing.
-        boolean down = isTemporary(e) && status(e) != 500;
-        if (down || BAD_CREDENTIALS.contains(code(e)) || code(e).equals("NoSuchBucket")) {
-            throw ofJob(e, bucket, "s3:GetObject");
-        }
+    static ObjectFailure ofObject(SdkException e) {
         Kind kind = switch (status(e)) {
             case 404 -> Kind.VANISHED;
             case 412 -> Kind.UNSTABLE;
             default -> code(e).equals("InvalidObjectState") ? Kind.ARCHIVED : Kind.UNREADABLE;
         };
-        return new ObjectFailure(kind, code(e) + ": " + message(e));
+        return new ObjectFailure(kind, (status(e) == 0 ? "no answer" : code(e)) + ": " + message(e));
     }
 
     private static String message(SdkException e) {

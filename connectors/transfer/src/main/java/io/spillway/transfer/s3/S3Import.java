@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
@@ -18,6 +19,7 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.Forecast;
+import io.spillway.transfer.s3.S3Failures.ObjectFailure;
 
 /** Copies a bucket of another S3 service with all its versions. One item is one key, since its versions must arrive in order. */
 public final class S3Import implements Transfer {
@@ -32,36 +34,56 @@ public final class S3Import implements Transfer {
     private final BucketWriter writer;
     private final Forecast forecast;
     private final Throttle throttle;
+    private final SourceProfile profile;
+    private final SourceOmissions omissions;
+    private final Optional<SourceVersion> sample;
 
     public S3Import(TransferRequest request, S3Source source, Bucket bucket, BucketWriter writer, Forecast forecast,
-            Throttle throttle) {
+            Throttle throttle) throws TransferException {
         this.request = request;
         this.source = source;
         this.bucket = bucket;
         this.writer = writer;
         this.forecast = forecast;
         this.throttle = throttle;
+        try {
+            profile = SourceProfile.of(source);
+            sample = SourceProfile.sample(source, profile.versioned());
+            probeTags();
+        } catch (TransferException | RuntimeException e) {
+            source.close();
+            throw e;
+        }
+        omissions = new SourceOmissions(source, profile);
+    }
+
+    /** Lets the source find out whether tags are refused, for the phases that do not ask for all. */
+    private void probeTags() throws TransferException {
+        try {
+            if (sample.isPresent()) {
+                var _ = source.tags(sample.get());
+            }
+        } catch (ObjectFailure _) {
+            // It is reported when its turn comes.
+        }
     }
 
     @Override
     public List<Notice> check() throws TransferException, ObjectStoreException {
-        boolean versioned = source.isVersioned();
-        boolean locks = versioned && source.locks();
-        VersionPages listing = source.list(versioned, "");
+        boolean locks = profile.locks();
+        boolean versioned = profile.versioned() || locks;
         List<Notice> notices = new ArrayList<>();
-        if (listing.peek().isEmpty()) {
+        if (sample.isEmpty() && keys("").next().isEmpty()) {
             notices.add(new Notice(
                     request.source() + " has no objects. Check the name; a prefix names a folder, not an object.",
                     true));
         }
-        while (listing.peek().filter(SourceVersion::marker).isPresent()) {
-            throttle.check();
-            listing.take();
+        if (sample.isPresent()) {
+            requireNotItself(sample.get());
         }
-        if (listing.peek().isPresent()) {
-            SourceVersion sample = listing.take();
-            source.requirePermissions(sample, locks);
-            requireNotItself(sample);
+        if (!profile.withheld().isEmpty()) {
+            notices.add(new Notice("The import may not read, and so does not copy: "
+                    + SourceProfile.Withheld.describe(profile.withheld()) + ".", profile.losesHistory()));
         }
         boolean exists = bucket.exists();
         if (versioned && !(exists && bucket.versioning() == Versioning.ENABLED)) {
@@ -73,8 +95,11 @@ public final class S3Import implements Transfer {
                     + ". That cannot be undone.", exists));
         }
         notices.add(new Notice(
-                "The source bucket's own settings (lifecycle, default retention, tags, policy, events) are not copied.",
+                "The source bucket's own settings (lifecycle, default retention, tags, policy, events) are not copied,"
+                        + " nor are version IDs and storage classes.",
                 false));
+        notices.add(new Notice(
+                "S3 does not tell when an object was last read, so object.idle counts from its last change.", false));
         return notices;
     }
 
@@ -92,53 +117,63 @@ public final class S3Import implements Transfer {
 
     @Override
     public void prepare() throws TransferException, ObjectStoreException {
-        boolean versioned = source.isVersioned();
+        boolean versioned = profile.versioned() || profile.locks();
         writer.createIfAbsent();
         if (versioned && bucket.versioning() != Versioning.ENABLED) {
             writer.enableVersioning();
         }
-        if (versioned && !bucket.locks() && source.locks()) {
+        if (profile.locks() && !bucket.locks()) {
             writer.enableLocks();
         }
     }
 
+    private SourceKeys keys(String cursor) {
+        return new SourceKeys(source, profile, cursor, forecast.clock().instant());
+    }
+
     @Override
-    public Items items(String after, Excludes excludes) throws TransferException {
+    public Items items(String after, Excludes excludes) {
         String prefix = source.where().prefix();
-        VersionPages listing = source.list(source.isVersioned(), after.isEmpty() ? "" : prefix + after);
+        SourceKeys keys = keys(after);
         return () -> {
-            while (listing.peek().isPresent()) {
+            for (Optional<SourceKeys.Listed> next = keys.next(); next.isPresent(); next = keys.next()) {
                 throttle.check();
-                List<SourceVersion> versions = new ArrayList<>(List.of(listing.take()));
-                String key = versions.getFirst().key();
-                while (listing.peek().filter(next -> next.key().equals(key)).isPresent()) {
-                    SourceVersion version = listing.take();
-                    if (versions.size() <= MAX_VERSIONS) {
-                        versions.add(version);
-                    }
-                }
+                String key = next.get().versions().getFirst().key();
                 // The key that is the prefix itself only stands for the folder.
                 String name = key.startsWith(prefix) ? key.substring(prefix.length()) : "";
-                if (!name.isEmpty() && !name.equals(after) && !excludes.matches(name)) {
-                    return Optional.of(item(name, versions.reversed()));
+                if (!name.isEmpty() && !excludes.matches(name)) {
+                    return Optional.of(item(name, next.get()));
                 }
             }
             return Optional.empty();
         };
     }
 
-    private Item item(String name, List<SourceVersion> versions) {
+    private Item item(String name, SourceKeys.Listed listed) {
+        List<SourceVersion> versions = listed.versions();
         Optional<ObjectKey> key = bucket.key(name);
         if (key.isEmpty()) {
-            return new Skipped(name, Kind.BAD_NAME, "a key has at most " + ObjectKey.MAX_BYTES + " bytes");
+            return new Skipped(name, Kind.BAD_NAME, "a key has at most " + ObjectKey.MAX_BYTES + " bytes",
+                    listed.cursor());
         }
         if (versions.size() > MAX_VERSIONS) {
-            return new Skipped(name, Kind.TOO_LARGE, "it has more than " + MAX_VERSIONS + " versions");
+            return new Skipped(name, Kind.TOO_LARGE, "it has more than " + MAX_VERSIONS + " versions", listed.cursor());
         }
         return versions.stream().flatMap(version -> writer.tooLarge(version.size()).stream()).findFirst()
-                .<Item>map(why -> new Skipped(name, Kind.TOO_LARGE, why))
-                .orElseGet(() -> new ImportedKey(name, key.get(), versions, request, source, bucket, writer, forecast,
+                .<Item>map(why -> new Skipped(name, Kind.TOO_LARGE, why, listed.cursor()))
+                .orElseGet(() -> new ImportedKey(name, key.get(), listed, request, source, omissions, bucket, writer,
+                        forecast,
                         throttle));
+    }
+
+    @Override
+    public List<Notice> planned() {
+        return Stream.concat(forecast.notices().stream(), omissions.notices().stream()).toList();
+    }
+
+    @Override
+    public boolean mayLock() {
+        return profile.locks() || forecast.mayLock();
     }
 
     @Override

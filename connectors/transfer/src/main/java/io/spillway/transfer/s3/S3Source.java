@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -24,10 +25,13 @@ import javax.net.ssl.TrustManagerFactory;
 
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.line.pace.Throttle;
+import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.TransferRequest.Route.FromS3;
 import io.spillway.transfer.s3.S3Failures.ObjectFailure;
+import io.spillway.transfer.s3.VersionPages.Api;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -41,6 +45,7 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** The bucket that an import reads. The SDK retries each request; what still fails is classified by {@link S3Failures}. */
@@ -49,6 +54,9 @@ public final class S3Source implements AutoCloseable {
     public static final String ACCESS_KEY = "aws_access_key_id";
     public static final String SECRET_KEY = "aws_secret_access_key";
     public static final String SESSION_TOKEN = "aws_session_token";
+
+    /** Stands for the credentials of a public source, so that credentials that were lost are not mistaken for none. */
+    public static final Map<String, String> ANONYMOUS = Map.of("anonymous", "true");
 
     /** For two full lanes, for the ranges that readers wait for, and for the listing. */
     private static final int CONNECTIONS = 2 * SourceLine.MAX_REQUESTS + 16;
@@ -63,18 +71,26 @@ public final class S3Source implements AutoCloseable {
     private final SourceLine line;
     /** Bounds the threads of {@link #partSizes}, over all objects. */
     private final Semaphore partRequests = new Semaphore(SourceLine.MAX_REQUESTS, true);
+    private final Throttle throttle;
+    private final boolean anonymous;
     private volatile boolean ignoresRanges;
+    /** Whether If-Match has failed for the right ETag. SeaweedFS compares it with the current version, whichever is asked for. */
+    private volatile boolean misjudgesConditions;
+    private volatile boolean refusesTags;
+    private final ObjectRetries retries = new ObjectRetries(this);
 
     /** The client ignores the profile files of the appliance's user: the request alone says what is read. */
     public S3Source(FromS3 where, Map<String, String> credentials, Throttle throttle)
             throws TransferException.Refused {
         this.where = where;
+        this.throttle = throttle;
+        anonymous = credentials.equals(ANONYMOUS);
         String accessKey = credentials.getOrDefault(ACCESS_KEY, "");
         String secretKey = credentials.getOrDefault(SECRET_KEY, "");
         String token = credentials.getOrDefault(SESSION_TOKEN, "");
-        if (accessKey.isBlank() || secretKey.isBlank()) {
-            throw new TransferException.Refused("an import from S3 needs --credentials FILE, a file in AWS's form with "
-                    + ACCESS_KEY + " and " + SECRET_KEY);
+        if (!anonymous && (accessKey.isBlank() || secretKey.isBlank())) {
+            throw new TransferException.Refused("the import lacks " + (accessKey.isBlank() ? ACCESS_KEY : SECRET_KEY)
+                    + "; repeat it with --credentials FILE, or with no credentials for a public bucket");
         }
         Apache5HttpClient.Builder http = Apache5HttpClient.builder().maxConnections(CONNECTIONS)
                 .connectionTimeout(CONNECT).socketTimeout(SILENCE);
@@ -85,9 +101,11 @@ public final class S3Source implements AutoCloseable {
         connections = http.build();
         direct = new DirectRequests(connections, accessKey, secretKey, token);
         S3ClientBuilder builder = S3Client.builder().region(Region.of(where.region())).httpClient(connections)
-                .credentialsProvider(StaticCredentialsProvider.create(token.isBlank()
-                        ? AwsBasicCredentials.create(accessKey, secretKey)
-                        : AwsSessionCredentials.create(accessKey, secretKey, token)))
+                .credentialsProvider(anonymous
+                        ? AnonymousCredentialsProvider.create()
+                        : StaticCredentialsProvider.create(token.isBlank()
+                                ? AwsBasicCredentials.create(accessKey, secretKey)
+                                : AwsSessionCredentials.create(accessKey, secretKey, token)))
                 .overrideConfiguration(override -> override
                         .defaultProfileFile(ProfileFile.builder().type(ProfileFile.Type.CONFIGURATION)
                                 .content(InputStream.nullInputStream()).build())
@@ -133,50 +151,30 @@ public final class S3Source implements AutoCloseable {
         return where;
     }
 
-    /** Whether versioning is enabled or suspended. */
-    boolean isVersioned() throws TransferException {
-        return setting("s3:GetBucketVersioning",
-                () -> client.getBucketVersioning(request -> request.bucket(where.bucket())).statusAsString())
-                .filter(status -> status.equals("Enabled") || status.equals("Suspended")).isPresent();
+    S3Client client() {
+        return client;
     }
 
-    boolean locks() throws TransferException {
-        return setting("s3:GetBucketObjectLockConfiguration",
-                () -> client.getObjectLockConfiguration(request -> request.bucket(where.bucket()))
-                        .objectLockConfiguration())
-                .filter(configuration -> "Enabled".equals(configuration.objectLockEnabledAsString())).isPresent();
+    Throttle throttle() {
+        return throttle;
     }
 
-    /** S3 leaves tags and locks out of an answer if the key may not read them, and they would be lost without a word. */
-    void requirePermissions(SourceVersion sample, boolean locks) throws TransferException {
-        String id = sample.id().orElse(null);
-        setting(sample.id().isPresent() ? "s3:GetObjectVersionTagging" : "s3:GetObjectTagging",
-                () -> client
-                        .getObjectTagging(request -> request.bucket(where.bucket()).key(sample.key()).versionId(id)));
-        if (locks) {
-            setting("s3:GetObjectRetention", () -> client
-                    .getObjectRetention(request -> request.bucket(where.bucket()).key(sample.key()).versionId(id)));
-            setting("s3:GetObjectLegalHold", () -> client
-                    .getObjectLegalHold(request -> request.bucket(where.bucket()).key(sample.key()).versionId(id)));
-        }
+    String server() {
+        return direct.server();
     }
 
-    /** Empty if it is not set, or if the service does not have it. */
-    private <T> Optional<T> setting(String permission, Supplier<@Nullable T> call) throws TransferException {
-        try {
-            return Optional.ofNullable(call.get());
-        } catch (SdkException e) {
-            String code = S3Failures.code(e);
-            if (S3Failures.isUnsupported(e) || code.startsWith("ObjectLockConfigurationNotFound")
-                    || code.startsWith("NoSuch") && !code.equals("NoSuchBucket")) {
-                return Optional.empty();
-            }
-            throw S3Failures.ofJob(e, where.bucket(), permission);
-        }
+    /** @param permission that the failed call needs */
+    TransferException failure(SdkException e, String permission) {
+        TransferException failure = S3Failures.ofJob(e, where.bucket(), permission);
+        return anonymous && failure instanceof TransferException.Refused
+                ? new TransferException.Refused(failure.getMessage()
+                        + ". No key was given: unless the bucket is public, add --credentials FILE")
+                : failure;
     }
 
     VersionPages list(boolean versioned, String afterKey) {
-        return new VersionPages(client, where.bucket(), where.prefix(), versioned, afterKey);
+        return new VersionPages(this, versioned ? List.of(Api.VERSIONS) : List.of(Api.OBJECTS_V2, Api.OBJECTS_V1),
+                where.prefix(), afterKey, VersionPages.FULL_PAGE);
     }
 
     /** Everything about a version but its bytes. */
@@ -184,15 +182,11 @@ public final class S3Source implements AutoCloseable {
         return line.ask(() -> call(() -> head(version, null)));
     }
 
-    /** The headers of the version that was listed, with the checksums that ranged answers lack. */
+    /** The headers of a version, with the checksums that ranged answers lack. */
     SourceHeaders headWithChecksums(SourceVersion version) throws TransferException, ObjectFailure {
         return new SourceHeaders(line.ask(() -> call(() -> client.headObject(request -> request.bucket(where.bucket())
-                .key(version.key()).versionId(version.id().orElse(null)).ifMatch(condition(version))
+                .key(version.key()).versionId(version.id().orElse(null))
                 .checksumMode("ENABLED")))).sdkHttpResponse());
-    }
-
-    private static @Nullable String condition(SourceVersion version) {
-        return version.etag().isEmpty() ? null : '"' + version.etag() + '"';
     }
 
     private SourceHeaders head(SourceVersion version, @Nullable Integer part) {
@@ -201,25 +195,31 @@ public final class S3Source implements AutoCloseable {
                         .key(version.key()).versionId(version.id().orElse(null)).partNumber(part)).sdkHttpResponse()));
     }
 
-    Tags tags(SourceVersion version) throws TransferException, ObjectFailure {
-        return line.ask(() -> readTags(version));
+    /** Empty if the key may not read them. */
+    Optional<Tags> tags(SourceVersion version) throws TransferException, ObjectFailure {
+        return line.ask(() -> call(
+                () -> (refusesTags ? Optional.<Tags>empty() : direct.tags(version)).or(() -> readTags(version))));
     }
 
-    private Tags readTags(SourceVersion version) throws TransferException, ObjectFailure {
-        Optional<Tags> plain = direct.tags(version);
-        if (plain.isPresent()) {
-            return plain.get();
-        }
+    private Optional<Tags> readTags(SourceVersion version) {
         Map<String, String> tags = new TreeMap<>();
         try {
             client.getObjectTagging(request -> request.bucket(where.bucket()).key(version.key())
-                    .versionId(version.id().orElse(null))).tagSet().forEach(tag -> tags.put(tag.key(), tag.value()));
+                    .versionId(version.id().orElse(null))).tagSet()
+                    .forEach(tag -> tags.put(tag.key(), Objects.requireNonNullElse(tag.value(), "")));
+            return Optional.of(new Tags(tags));
         } catch (SdkException e) {
-            if (!S3Failures.isUnsupported(e) && !S3Failures.code(e).equals("NoSuchTagSet")) {
-                throw S3Failures.ofObject(e, where.bucket());
+            if (!S3Failures.isDenied(e) && !S3Failures.isUnsupported(e) && !S3Failures.code(e).equals("NoSuchTagSet")) {
+                throw e;
             }
+            refusesTags = true;
+            return S3Failures.isDenied(e) ? Optional.empty() : Optional.of(Tags.NONE);
         }
-        return new Tags(tags);
+    }
+
+    /** Whether a request for tags has been refused, so that a missing count of tags proves nothing. */
+    boolean refusesTags() {
+        return refusesTags;
     }
 
     /** The sizes of a multipart object's parts; empty for another object, and if the source does not tell them. */
@@ -261,10 +261,19 @@ public final class S3Source implements AutoCloseable {
     /** Negative if the source does not tell it. */
     private long partSize(SourceVersion version, int part) throws TransferException, ObjectFailure {
         try {
-            return head(version, part).length();
+            long size = retries.send(() -> head(version, part)).length();
+            if (size != version.size()) {
+                return size;
+            }
+            // SeaweedFS heeds the part number only in a GET.
+            ResponseInputStream<GetObjectResponse> answer = retries
+                    .send(() -> client.getObject(request -> request.bucket(where.bucket())
+                            .key(version.key()).versionId(version.id().orElse(null)).partNumber(part)));
+            answer.abort();
+            return new SourceHeaders(answer.response().sdkHttpResponse()).length();
         } catch (SdkException e) {
             if (!S3Failures.isUnsupported(e) && S3Failures.status(e) != 400 && S3Failures.status(e) != 416) {
-                throw S3Failures.ofObject(e, where.bucket());
+                throw S3Failures.ofObject(e);
             }
             return -1;
         }
@@ -273,14 +282,41 @@ public final class S3Source implements AutoCloseable {
     /** Opens the version that was listed. */
     ResponseInputStream<GetObjectResponse> get(SourceVersion version) throws TransferException, ObjectFailure {
         // As a plain header, so that the store verifies the checksum and the SDK does not compute it a second time.
-        return call(() -> get(version, "x-amz-checksum-mode", "ENABLED"));
+        try {
+            return get(version, "x-amz-checksum-mode", "ENABLED");
+        } catch (SdkException e) {
+            throw S3Failures.ofObject(e);
+        }
     }
 
-    private ResponseInputStream<GetObjectResponse> get(SourceVersion version, String header, String value) {
-        return direct.get(version, header, value)
-                .orElseGet(() -> client.getObject(request -> request.bucket(where.bucket()).key(version.key())
-                        .versionId(version.id().orElse(null)).ifMatch(condition(version))
-                        .overrideConfiguration(override -> override.putHeader(header, value))));
+    private ResponseInputStream<GetObjectResponse> get(SourceVersion version, String header, String value)
+            throws TransferException, ObjectFailure {
+        if (!misjudgesConditions && !version.etag().isEmpty()) {
+            try {
+                return retries.send(() -> direct.get(version, header, value)
+                        .orElseGet(() -> client.getObject(
+                                request(version, header, value).ifMatch('"' + version.etag() + '"').build())));
+            } catch (SdkException e) {
+                if (S3Failures.status(e) != 412 && !S3Failures.isUnsupported(e)) {
+                    throw e;
+                }
+            }
+        }
+        ResponseInputStream<GetObjectResponse> answer = retries
+                .send(() -> client.getObject(request(version, header, value).build()));
+        if (!version.mayHave(unquoted(answer.response().eTag()))) {
+            answer.abort();
+            throw new ObjectFailure(Kind.UNSTABLE, "it has another ETag than in the listing");
+        }
+        if (!version.etag().isEmpty()) {
+            misjudgesConditions = true;
+        }
+        return answer;
+    }
+
+    GetObjectRequest.Builder request(SourceVersion version, String header, String value) {
+        return GetObjectRequest.builder().bucket(where.bucket()).key(version.key()).versionId(version.id().orElse(null))
+                .overrideConfiguration(override -> override.putHeader(header, value));
     }
 
     /** Opens a range of the version that was listed; empty if the service does not serve ranges. */
@@ -298,7 +334,7 @@ public final class S3Source implements AutoCloseable {
             answer.abort();
         } catch (SdkException e) {
             if (!S3Failures.isUnsupported(e)) {
-                throw S3Failures.ofObject(e, where.bucket());
+                throw S3Failures.ofObject(e);
             }
         }
         ignoresRanges = true;
@@ -307,10 +343,14 @@ public final class S3Source implements AutoCloseable {
 
     private <T> T call(Supplier<T> call) throws TransferException, ObjectFailure {
         try {
-            return call.get();
+            return retries.send(call);
         } catch (SdkException e) {
-            throw S3Failures.ofObject(e, where.bucket());
+            throw S3Failures.ofObject(e);
         }
+    }
+
+    ObjectRetries retries() {
+        return retries;
     }
 
     static String unquoted(@Nullable String etag) {

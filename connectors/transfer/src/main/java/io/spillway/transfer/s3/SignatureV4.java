@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Signature Version 4 with an unsigned payload. */
@@ -39,7 +40,7 @@ public final class SignatureV4 {
      * Adds the date and the payload's marker to the headers, and returns the value for {@code Authorization}.
      *
      * @param path and {@code query} in their canonical form
-     * @param headers by lower-case name, with the host
+     * @param headers by lower-case name, with the host; each char is one byte
      */
     public synchronized String sign(String method, String path, String query, SortedMap<String, String> headers) {
         String stamp = STAMP.format(Instant.now());
@@ -52,7 +53,7 @@ public final class SignatureV4 {
         String names = String.join(";", headers.keySet());
         canonical.append('\n').append(names).append('\n').append(PAYLOAD);
         String text = "AWS4-HMAC-SHA256\n" + stamp + "\n" + scope + "\n"
-                + HexFormat.of().formatHex(sha256.digest(canonical.toString().getBytes(UTF_8)));
+                + HexFormat.of().formatHex(sha256.digest(canonical.toString().getBytes(ISO_8859_1)));
         return "AWS4-HMAC-SHA256 Credential=" + accessKey + "/" + scope + ", SignedHeaders=" + names + ", Signature="
                 + HexFormat.of().formatHex(mac.doFinal(text.getBytes(UTF_8)));
     }

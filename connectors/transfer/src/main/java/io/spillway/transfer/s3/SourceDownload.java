@@ -59,6 +59,14 @@ final class SourceDownload implements AutoCloseable {
         watch(admitted);
     }
 
+    /** A second download in the turn of the first. To wait for a turn of its own, with a write buffer in hand, could deadlock. */
+    SourceDownload(SourceDownload first) throws TransferException, ObjectFailure {
+        source = first.source;
+        version = first.version;
+        headers = first.headers;
+        stream = unchanged(source.get(version), version.size());
+    }
+
     /** Without an ETag, nothing would show that ranges belong to the same bytes. */
     private static Optional<SourceHeaders> headForRanges(S3Source source, SourceVersion version)
             throws TransferException {

@@ -12,18 +12,20 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
+import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectLock.LegalHold;
 import io.spillway.cluster.api.object.ObjectLock.Mode;
 import io.spillway.cluster.api.object.ObjectLock.Retention;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.text.EncodedWords;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.s3.S3Failures.ObjectFailure;
 import software.amazon.awssdk.http.SdkHttpResponse;
@@ -32,11 +34,8 @@ import software.amazon.awssdk.http.SdkHttpResponse;
 record SourceHeaders(SdkHttpResponse response) {
     private static final String METADATA = "x-amz-meta-";
     private static final List<String> CONTENT = List.of("content-type", "cache-control", "content-disposition",
-            "content-encoding", "content-language", "expires");
+            "content-encoding", "content-language", "expires", "x-amz-website-redirect-location", "x-robots-tag");
     private static final Set<String> COUNT_TAGS = Set.of("AmazonS3", "MinIO");
-    /** How S3 answers a metadata value that is not ASCII (RFC 2047). */
-    private static final Pattern ENCODED = Pattern
-            .compile("=\\?UTF-8\\?B\\?((?:[A-Za-z0-9+/]{4})*+(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?)\\?=");
 
     ObjectAttributes attributes() {
         Map<String, String> headers = new TreeMap<>();
@@ -54,12 +53,10 @@ record SourceHeaders(SdkHttpResponse response) {
 
     /** MinIO and Ceph answer the raw bytes, which the HTTP client has read as ISO 8859-1. */
     private static String text(String value) {
-        Matcher encoded = ENCODED.matcher(value);
-        byte[] bytes = encoded.matches()
-                ? Base64.getDecoder().decode(encoded.group(1))
-                : value.getBytes(StandardCharsets.ISO_8859_1);
         try {
-            String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            String raw = StandardCharsets.UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(value.getBytes(StandardCharsets.ISO_8859_1))).toString();
+            String text = EncodedWords.decode(raw).orElse(raw);
             // A decoded line break must never reach a header.
             return text.chars().anyMatch(c -> c < ' ' && c != '\t' || c == 0x7f) ? value : text;
         } catch (CharacterCodingException _) {
@@ -86,17 +83,28 @@ record SourceHeaders(SdkHttpResponse response) {
         return OffsetDateTime.parse(text).toInstant().truncatedTo(ChronoUnit.MILLIS);
     }
 
-    /** The checksums of the whole object. One that is composed of its parts' checksums ends in their number, and is left out. */
+    /** The checksums, of the whole object or of its parts' checksums. */
     Map<ChecksumAlgorithm, byte[]> checksums() {
         Map<ChecksumAlgorithm, byte[]> checksums = new EnumMap<>(ChecksumAlgorithm.class);
         for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {
             header("x-amz-checksum-" + algorithm.name().toLowerCase(Locale.ROOT))
+                    .map(value -> value.replaceFirst("-\\d+$", ""))
                     .filter(value -> value.length() == (algorithm.length() + 2) / 3 * 4
-                            && value.matches("[A-Za-z0-9+/]+={0,2}") && algorithm != ChecksumAlgorithm.MD5
-                            && !header("x-amz-checksum-type").equals(Optional.of("COMPOSITE")))
+                            && value.matches("[A-Za-z0-9+/]+={0,2}") && algorithm != ChecksumAlgorithm.MD5)
                     .ifPresent(value -> checksums.put(algorithm, Base64.getDecoder().decode(value)));
         }
         return checksums;
+    }
+
+    /** What the source says that its checksums cover. Garage says nothing, even of composite ones. */
+    Optional<Checksum.Kind> checksumKind() {
+        boolean counted = checksums().keySet().stream()
+                .anyMatch(algorithm -> header("x-amz-checksum-" + algorithm.name().toLowerCase(Locale.ROOT)).orElse("")
+                        .contains("-"));
+        return counted
+                ? Optional.of(Checksum.Kind.COMPOSITE)
+                : header("x-amz-checksum-type")
+                        .map(type -> type.equals("COMPOSITE") ? Checksum.Kind.COMPOSITE : Checksum.Kind.FULL_OBJECT);
     }
 
     /** Whether an object of an archive class can be read now. */
@@ -104,9 +112,28 @@ record SourceHeaders(SdkHttpResponse response) {
         return header("x-amz-restore").filter(state -> state.contains("ongoing-request=\"false\"")).isPresent();
     }
 
-    /** The ETag of an encrypted object need not be an MD5. */
-    boolean isEncrypted() {
-        return header("x-amz-server-side-encryption").isPresent();
+    Optional<String> encryption() {
+        return header("x-amz-server-side-encryption");
+    }
+
+    boolean isAws() {
+        return response.matchingHeaders("server").contains("AmazonS3");
+    }
+
+    boolean lacksMetadata() {
+        return header("x-amz-missing-meta").filter(count -> !count.equals("0")).isPresent();
+    }
+
+    /** The names of the headers in which a copy differs. */
+    List<String> differences(ObjectAttributes copy) {
+        ObjectAttributes own = attributes();
+        return Stream.concat(differing(own.headers(), copy.visible().headers()),
+                differing(own.metadata(), copy.metadata()).map(METADATA::concat)).toList();
+    }
+
+    private static Stream<String> differing(Map<String, String> one, Map<String, String> other) {
+        return Stream.concat(one.keySet().stream(), other.keySet().stream()).distinct()
+                .filter(name -> !Objects.equals(one.get(name), other.get(name)));
     }
 
     /** Whether the answer to a HEAD shows that there are no tags. Many services send no count even if there are some. */

@@ -1,7 +1,13 @@
 package io.spillway.transfer.s3;
 
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Pattern;
+
+import io.spillway.cluster.api.digest.Digests;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * A version or delete marker as the source lists it.
@@ -11,9 +17,30 @@ import java.util.Optional;
  */
 record SourceVersion(String key, Optional<String> id, Instant modified, long size, String etag, boolean marker,
         boolean latest, String storageClass) {
+    private static final Pattern LEGAL_ETAG = Pattern.compile("[!#-~]{1,128}");
+
     /** The number of parts that a multipart ETag names; 0 for any other. */
     int parts() {
-        return etag.matches("[0-9a-f]{32}-[1-9]\\d{0,4}") ? Integer.parseInt(etag.substring(etag.indexOf('-') + 1)) : 0;
+        return etag.matches("[0-9a-fA-F]{32}-[1-9]\\d{0,4}")
+                ? Integer.parseInt(etag.substring(etag.indexOf('-') + 1))
+                : 0;
+    }
+
+    /** The ETag of its copy. One that HTTP does not allow is replaced, by a value that no client takes for an MD5. */
+    String storedEtag() {
+        return marker || LEGAL_ETAG.matcher(etag).matches()
+                ? etag
+                : HexFormat.of().formatHex(Digests.md5().digest((etag + modified + size).getBytes(UTF_8))) + "-1";
+    }
+
+    /** Whether the ETag of an answer allows that it is about this version. */
+    boolean mayHave(String answered) {
+        return etag.isEmpty() || answered.isEmpty()
+                || etag.replace("W/", "").equalsIgnoreCase(answered.replace("W/", ""));
+    }
+
+    SourceVersion withoutId() {
+        return new SourceVersion(key, Optional.empty(), modified, size, etag, marker, latest, storageClass);
     }
 
     @Override

@@ -27,7 +27,7 @@ final class VersionMatch {
 
     private record Identity(Instant modified, long size, String etag, boolean marker) {
         static Identity of(SourceVersion version) {
-            return new Identity(version.modified(), version.size(), version.etag(), version.marker());
+            return new Identity(version.modified(), version.size(), version.storedEtag(), version.marker());
         }
 
         static Identity of(Entry entry) {
@@ -52,7 +52,8 @@ final class VersionMatch {
         int last = -1;
         for (SourceVersion version : source) {
             Deque<Integer> candidates = places.getOrDefault(Identity.of(version), new ArrayDeque<>(0));
-            Integer place = candidates.poll();
+            // The latest version may have been copied again, to correct its headers.
+            Integer place = copies.size() == source.size() - 1 ? candidates.pollLast() : candidates.poll();
             while (place != null && place <= last) {
                 place = candidates.poll();
             }

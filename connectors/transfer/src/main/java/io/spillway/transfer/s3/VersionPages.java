@@ -10,9 +10,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,45 +29,77 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** The source's listing: by key, and of each key the newest version first. */
 final class VersionPages {
+    static final int FULL_PAGE = 1000;
     private static final ExecutionAttribute<StringBuilder> ORDER = new ExecutionAttribute<>("spillway.listingOrder");
 
+    private final S3Source source;
     private final S3Client client;
     private final String bucket;
     private final String prefix;
-    private final boolean versioned;
+    private final int pageSize;
+    private @Nullable String delimiter;
+    /** The first is in use; the others stand in if the source refuses its first page. */
+    private List<Api> apis;
+    private Consumer<String> folders = _ -> {};
     private final Deque<SourceVersion> page = new ArrayDeque<>();
     private @Nullable String afterKey;
     /** A version id, or a continuation token in a bucket without versions. */
     private @Nullable String token;
     private boolean more = true;
+    private int pagesRead;
+
+    enum Api {
+        VERSIONS, OBJECTS_V2, OBJECTS_V1
+    }
 
     /** @param after the key to continue behind; empty for the beginning */
-    VersionPages(S3Client client, String bucket, String prefix, boolean versioned, String after) {
-        this.client = client;
-        this.bucket = bucket;
+    VersionPages(S3Source source, List<Api> apis, String prefix, String after, int pageSize) {
+        this.source = source;
+        this.client = source.client();
+        this.bucket = source.where().bucket();
         this.prefix = prefix;
-        this.versioned = versioned;
+        this.apis = apis;
+        this.pageSize = pageSize;
         this.afterKey = after.isEmpty() ? null : after;
+    }
+
+    /** The versions directly under a prefix. Its subfolders are handed over as the pages are read. */
+    static VersionPages ofFolder(S3Source source, String prefix, Consumer<String> subfolders) {
+        VersionPages pages = new VersionPages(source, List.of(Api.VERSIONS), prefix, "", FULL_PAGE);
+        pages.delimiter = "/";
+        pages.folders = subfolders;
+        return pages;
     }
 
     /** The next entry, without taking it. */
     Optional<SourceVersion> peek() throws TransferException {
         while (page.isEmpty() && more) {
             List<@Nullable String> before = Arrays.asList(afterKey, token);
+            Api api = apis.getFirst();
+            source.throttle().check();
             try {
-                if (versioned) {
-                    readVersions();
-                } else {
-                    readObjects();
+                switch (api) {
+                    case VERSIONS -> readVersions();
+                    case OBJECTS_V2 -> readObjects();
+                    case OBJECTS_V1 -> readObjectsV1();
                 }
+                apis = List.of(api);
+                pagesRead++;
             } catch (SdkException e) {
-                throw S3Failures.ofJob(e, bucket, versioned ? "s3:ListBucketVersions" : "s3:ListBucket");
+                if (apis.size() == 1 || S3Failures.isTemporary(e)) {
+                    throw source.failure(e, api == Api.VERSIONS ? "s3:ListBucketVersions" : "s3:ListBucket");
+                }
+                apis = apis.subList(1, apis.size());
+                continue;
             }
-            if (more && (before.equals(Arrays.asList(afterKey, token)) || (versioned ? afterKey : token) == null)) {
+            if (more && (before.equals(Arrays.asList(afterKey, token))
+                    || (api == Api.OBJECTS_V2 ? token : afterKey) == null)) {
                 throw new TransferException.Refused("the listing of s3://" + bucket
                         + " is truncated, but does not tell where it continues");
             }
@@ -76,20 +111,52 @@ final class VersionPages {
         return page.remove();
     }
 
+    /** Takes the versions of the next key, oldest first; one more than {@link S3Import#MAX_VERSIONS} at most. */
+    List<SourceVersion> takeKey() throws TransferException {
+        // A set, because some services repeat entries on the next page.
+        SequencedSet<SourceVersion> versions = new LinkedHashSet<>(List.of(take()));
+        while (peek().filter(next -> next.key().equals(versions.getFirst().key())).isPresent()) {
+            SourceVersion version = take();
+            if (versions.size() <= S3Import.MAX_VERSIONS) {
+                versions.add(version);
+            }
+        }
+        return List.copyOf(versions.reversed());
+    }
+
+    int pagesRead() {
+        return pagesRead;
+    }
+
     private void readObjects() {
-        ListObjectsV2Response response = client.listObjectsV2(request -> request.bucket(bucket).prefix(prefix)
-                .encodingType(EncodingType.URL).startAfter(afterKey).continuationToken(token));
-        response.contents().forEach(object -> page.add(new SourceVersion(object.key(), Optional.empty(),
-                object.lastModified().truncatedTo(ChronoUnit.MILLIS), object.size(), S3Source.unquoted(object.eTag()),
-                false, true, String.valueOf(object.storageClassAsString()))));
+        ListObjectsV2Response response = client
+                .listObjectsV2(request -> request.bucket(bucket).prefix(prefix).maxKeys(pageSize)
+                        .encodingType(EncodingType.URL).startAfter(afterKey).continuationToken(token));
+        response.contents().forEach(this::add);
         more = Objects.equals(response.isTruncated(), true);
         token = response.nextContinuationToken();
+    }
+
+    private void readObjectsV1() {
+        ListObjectsResponse response = client
+                .listObjects(request -> request.bucket(bucket).prefix(prefix).maxKeys(pageSize)
+                        .encodingType(EncodingType.URL).marker(afterKey));
+        response.contents().forEach(this::add);
+        more = Objects.equals(response.isTruncated(), true);
+        afterKey = page.isEmpty() ? response.nextMarker() : page.getLast().key();
+    }
+
+    private void add(S3Object object) {
+        page.add(new SourceVersion(object.key(), Optional.empty(), object.lastModified().truncatedTo(ChronoUnit.MILLIS),
+                object.size(),
+                S3Source.unquoted(object.eTag()), false, true, String.valueOf(object.storageClassAsString())));
     }
 
     private void readVersions() {
         StringBuilder order = new StringBuilder();
         ListObjectVersionsResponse response = client.listObjectVersions(request -> request.bucket(bucket)
                 .prefix(prefix).encodingType(EncodingType.URL).keyMarker(afterKey).versionIdMarker(token)
+                .maxKeys(pageSize).delimiter(delimiter)
                 .overrideConfiguration(override -> override.putExecutionAttribute(ORDER, order)));
         List<SourceVersion> versions = response.versions().stream()
                 .map(version -> new SourceVersion(version.key(), Optional.ofNullable(version.versionId()),
@@ -102,6 +169,7 @@ final class VersionPages {
                         marker.lastModified().truncatedTo(ChronoUnit.MILLIS), 0, "", true,
                         Objects.equals(marker.isLatest(), true), ""))
                 .toList();
+        response.commonPrefixes().forEach(folder -> folders.accept(folder.prefix()));
         page.addAll(merge(versions, markers, order.toString()));
         more = Objects.equals(response.isTruncated(), true);
         afterKey = response.nextKeyMarker();
@@ -132,10 +200,14 @@ final class VersionPages {
         return merged;
     }
 
+    /** The order of keys in S3. */
+    static int compare(String key, String other) {
+        return Arrays.compareUnsigned(key.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+    }
+
     private static boolean precedes(SourceVersion marker, SourceVersion version) {
         if (!marker.key().equals(version.key())) {
-            return Arrays.compareUnsigned(marker.key().getBytes(StandardCharsets.UTF_8),
-                    version.key().getBytes(StandardCharsets.UTF_8)) < 0;
+            return compare(marker.key(), version.key()) < 0;
         }
         if (marker.latest() != version.latest()) {
             return marker.latest();

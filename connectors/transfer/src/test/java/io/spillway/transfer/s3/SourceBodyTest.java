@@ -8,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ChecksumDigest;
 import io.spillway.line.pace.Throttle;
 import io.spillway.line.pace.Ticker;
 import io.spillway.transfer.TransferRequest.Route.FromS3;
@@ -50,6 +53,7 @@ class SourceBodyTest {
     private volatile String tagSet = "<TagSet/>";
     private volatile boolean bySdk;
     private volatile boolean encrypted;
+    private volatile String crc32 = "AQIDBA==";
     private HttpServer server;
     private S3Source source;
 
@@ -102,8 +106,8 @@ class SourceBodyTest {
         headers.add("ETag", replaced && from > 0 ? "other" : etag);
         if (range != null) {
             headers.add("Content-Range", "bytes %d-%d/%d".formatted(from, end - 1, bytes.length));
-        } else if (exchange.getRequestHeaders().containsKey("x-amz-checksum-mode")) {
-            headers.add("x-amz-checksum-crc32", "AQIDBA==");
+        } else if (exchange.getRequestHeaders().containsKey("x-amz-checksum-mode") && !crc32.isEmpty()) {
+            headers.add("x-amz-checksum-crc32", crc32);
         }
         if (encrypted) {
             headers.add("x-amz-server-side-encryption", "aws:kms");
@@ -140,8 +144,9 @@ class SourceBodyTest {
 
     @Test
     void bytesThatContradictTheirEtagAreRefusedUnlessTheSourceEncrypts() throws Exception {
+        crc32 = "";
         etag = "0".repeat(32);
-        try (SourceBody body = new SourceBody(source, version(bytes.length), List.of())) {
+        try (SourceBody body = new SourceBody(source, version(bytes.length), List.of(), Set.of())) {
             assertThat(body.expected().get(ChecksumAlgorithm.MD5)).as("for the store").isEqualTo(new byte[16]);
         }
         etag = "0".repeat(32) + "-1";
@@ -150,6 +155,18 @@ class SourceBodyTest {
 
         encrypted = true;
         assertThat(download()).isFalse();
+    }
+
+    @Test
+    void anUnlabelledChecksumOfAMultipartObjectMayBeOfEitherKind() throws Exception {
+        etag = "0".repeat(32) + "-1";
+        assertThatThrownBy(this::download).hasMessageContaining("do not match its CRC32");
+
+        byte[] whole = ChecksumDigest.of(ChecksumAlgorithm.CRC32, bytes);
+        for (byte[] value : List.of(whole, ChecksumDigest.of(ChecksumAlgorithm.CRC32, whole))) {
+            crc32 = Base64.getEncoder().encodeToString(value);
+            assertThat(download()).isTrue();
+        }
     }
 
     @Test
@@ -202,13 +219,13 @@ class SourceBodyTest {
 
     @Test
     void onlyUnusualAnswersGoThroughTheSdk() throws Exception {
-        assertThat(source.tags(version(1)).pairs()).isEmpty();
+        assertThat(source.tags(version(1)).orElseThrow().pairs()).isEmpty();
         tagSet = "<TagSet><Tag><Key>a</Key><Value>1 &amp; 2</Value></Tag><Tag><Key>b</Key><Value/></Tag></TagSet>";
-        assertThat(source.tags(version(1)).pairs()).isEqualTo(Map.of("a", "1 & 2", "b", ""));
+        assertThat(source.tags(version(1)).orElseThrow().pairs()).isEqualTo(Map.of("a", "1 & 2", "b", ""));
         assertThat(bySdk).isFalse();
 
         tagSet = "<TagSet><Tag><Value>1</Value><Key>a</Key></Tag></TagSet>";
-        assertThat(source.tags(version(1)).pairs()).isEqualTo(Map.of("a", "1"));
+        assertThat(source.tags(version(1)).orElseThrow().pairs()).isEqualTo(Map.of("a", "1"));
         assertThat(bySdk).isTrue();
     }
 
@@ -219,8 +236,9 @@ class SourceBodyTest {
     /** Returns whether the bytes were verified. */
     private boolean download() throws Exception {
         ByteBuffer all = ByteBuffer.allocate(bytes.length + 1);
-        try (SourceBody body = new SourceBody(source, version(bytes.length), source.partSizes(version(bytes.length)))) {
-            assertThat(body.expected().get(ChecksumAlgorithm.CRC32)).containsExactly(1, 2, 3, 4);
+        try (SourceBody body = new SourceBody(source, version(bytes.length), source.partSizes(version(bytes.length)),
+                Set.of())) {
+            assertThat(body.headers().checksums()).hasSize(crc32.isEmpty() ? 0 : 1);
             int read = 0;
             while (read >= 0) {
                 read = body.read(all);

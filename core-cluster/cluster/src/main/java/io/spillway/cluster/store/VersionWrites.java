@@ -1,6 +1,7 @@
 package io.spillway.cluster.store;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.function.Function;
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -43,6 +45,7 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.placement.StoragePolicies;
@@ -116,12 +119,31 @@ final class VersionWrites implements ObjectImports {
                     order.describe(request.attributes()), request.tags(), body.checksums(), policy.name(),
                     history.partSizes(),
                     request.lock());
+            boolean readInCommit = directory.levels().current().isAtLeast(FormatLevel.V25);
             Outcome.Applied written = write.commit(Origin.Way.DIRECT,
                     new ObjectCommand.ImportObject(new ObjectCommand.CommitObject(container.ref(), write.id(),
                             version, head, write.unstaged(), request.condition(), node.settings().graces()),
-                            importable(history.lastModified())),
+                            importable(history.lastModified()),
+                            history.lastRead().filter(_ -> readInCommit).map(this::importable)),
                     Subject.of(container.name(), head.key(), request.condition()));
-            return head.stat(container.name(), Proposals.written(written));
+            ObjectStat stat = head.stat(container.name(), Proposals.written(written));
+            if (!readInCommit && history.lastRead().isPresent()) {
+                importRead(context, stat.ref(), history.lastRead().get());
+            }
+            return stat;
+        }
+    }
+
+    @Override
+    public void importRead(RequestContext context, ObjectRef ref, Instant at) throws ObjectStoreException {
+        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, ref.container(), ref.key());
+        VersionId version = ref.version().orElseThrow();
+        Instant read = importable(at);
+        if (directory.kept(container.ref(), ref.key(), version)
+                .filter(found -> found.lastRead().orElse(Instant.EPOCH).isBefore(read.minus(Duration.ofDays(1))))
+                .isPresent()) {
+            node.proposals().apply(context, new TieringCommand.NoteReads(container.ref(),
+                    List.of(new TieringCommand.ReadNote(ref.key(), version, read))), Subject.of(container.name()));
         }
     }
 

@@ -123,8 +123,17 @@ public sealed interface ObjectCommand extends ContainerCommand {
     record LockObject(ContainerRef container, ObjectKey key, Optional<VersionId> version, ObjectLock.Change change,
             Bypass bypass) implements ObjectCommand {}
 
-    /** A commit whose version has the time that it had in another system. Answers {@link Outcome.Written}. */
-    record ImportObject(CommitObject commit, Instant modified) implements ObjectCommand, Level24 {
+    /**
+    * A commit whose version has the times that it had in another system. Answers {@link Outcome.Written}.
+    *
+    * @param lastRead from format level 25; part of the commit, so that no rule ever sees the version as idle
+    */
+    record ImportObject(CommitObject commit, Instant modified,
+            Optional<Instant> lastRead) implements ObjectCommand, Level24 {
+        public ImportObject(CommitObject commit, Instant modified) {
+            this(commit, modified, Optional.empty());
+        }
+
         @Override
         public ContainerRef container() {
             return commit.container();

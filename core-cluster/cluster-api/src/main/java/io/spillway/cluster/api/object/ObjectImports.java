@@ -10,7 +10,7 @@ import io.spillway.cluster.api.name.VersionId;
 /**
  * Writes that keep the history of another system. Versions of a key are ordered by their arrival, whatever their times, so the
  * oldest goes first. Policies and lifecycle rules see the true age at once. Quotas, permissions, events, durability and errors are
- * those of {@link ObjectWriter}; both methods throw {@link ObjectStoreException.UpgradeUnfinished} below format level 24.
+ * those of {@link ObjectWriter}; the writes throw {@link ObjectStoreException.UpgradeUnfinished} below format level 24.
  */
 public interface ObjectImports {
     /** Stands for the access key in an import's requests. Background work yields to clients, but not to imports. */
@@ -34,4 +34,7 @@ public interface ObjectImports {
     VersionId importMarker(RequestContext context, ContainerName container, ObjectKey key, Instant lastModified,
             ObjectWriter.WriteCondition condition)
             throws ObjectStoreException;
+
+    /** Advances the last read of a version to a read in the other system, in steps of a day. Ignores a version that is gone. */
+    void importRead(RequestContext context, ObjectRef version, Instant at) throws ObjectStoreException;
 }

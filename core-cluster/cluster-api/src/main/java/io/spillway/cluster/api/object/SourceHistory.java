@@ -12,8 +12,10 @@ import java.util.regex.Pattern;
  * @param lastModified from which the object's age counts. It is cut to milliseconds, and moved into the range from 1970 to now
  * @param etag without quotes; empty for the MD5 of the bytes. The store does not verify it
  * @param partSizes of a multipart object, which add up to its size; empty if there is no part layout or it is not known
+ * @param lastRead from which its idle time counts, but not later than now; empty if unknown
  */
-public record SourceHistory(Instant lastModified, Optional<String> etag, List<Long> partSizes) {
+public record SourceHistory(Instant lastModified, Optional<String> etag, List<Long> partSizes,
+        Optional<Instant> lastRead) {
     /** As in S3. */
     public static final long MAX_BYTES = 5L << 40;
     private static final int MAX_PARTS = 10_000;
@@ -29,6 +31,14 @@ public record SourceHistory(Instant lastModified, Optional<String> etag, List<Lo
             throw new IllegalArgumentException(
                     "an object has at most " + MAX_PARTS + " parts, and none of negative size");
         }
+    }
+
+    public SourceHistory(Instant lastModified, Optional<String> etag, List<Long> partSizes) {
+        this(lastModified, etag, partSizes, Optional.empty());
+    }
+
+    public SourceHistory readAt(Optional<Instant> time) {
+        return new SourceHistory(lastModified, etag, partSizes, time);
     }
 
     /** Of a file. */

@@ -63,7 +63,7 @@ final class ContainerApplier {
             case ObjectCommand.StageMetachunks stage -> WriteTable.stage(tx, stage);
             case ObjectCommand.CommitObject commit -> ObjectCommands.commit(tx, commit);
             case ObjectCommand.ImportObject imported ->
-                ObjectCommands.commit(tx.importing(imported.modified()), imported.commit());
+                ObjectCommands.importObject(tx, imported);
             case ObjectCommand.EncryptObject encrypt -> ObjectCommands.encrypt(tx, encrypt);
             case ObjectCommand.ImportMarker marker -> ObjectCommands.importMarker(tx, marker);
             case FileCommand.SetDocument document -> SettingTable.store(tx, document);

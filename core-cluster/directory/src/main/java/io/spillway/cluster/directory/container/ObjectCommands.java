@@ -146,6 +146,15 @@ final class ObjectCommands {
                 && !IntentTable.hasOpen(tx.file(), row.version());
     }
 
+    static Outcome importObject(Transaction tx, ObjectCommand.ImportObject command) {
+        Outcome outcome = commit(tx.importing(command.modified()), command.commit());
+        if (outcome instanceof Outcome.Written && command.lastRead().isPresent()) {
+            VersionRow made = current(tx, command.commit().head().key()).orElseThrow();
+            made.readAt(tx, Math.max(command.lastRead().get().toEpochMilli(), made.created())).update(tx);
+        }
+        return outcome;
+    }
+
     static Outcome importMarker(Transaction tx, ObjectCommand.ImportMarker command) {
         if (tx.header().versioning != Versioning.ENABLED) {
             return new Outcome.Refused(new Refusal.WrongVersioning(

@@ -1,0 +1,18 @@
+package io.spillway.system.transfer;
+
+import java.io.IOException;
+
+import io.spillway.system.services.RealService;
+import org.junit.jupiter.api.BeforeAll;
+
+class GarageSourceIT extends RealSourceContract {
+    @BeforeAll
+    static void startSource() throws IOException {
+        service = RealService.start("garage");
+    }
+
+    @Override
+    boolean keepsVersions() {
+        return false;
+    }
+}
