@@ -294,8 +294,8 @@ class ConfigurationTest {
         refused("data: " + "[".repeat(10_000), "line 1, column 22: nested more than 16 levels deep");
         refused("s3:\n\u00a0\u00a0region: eu-west-3\n", "line 2 has a no-break space");
         refused("s3:\n  region:\u00a0eu-west-3\n", "line 2 has a no-break space");
-        assertThat(new Configuration.Builder().file(file("encryption.always: TRUE\n")).build())
-                .isEqualTo(new Configuration.Builder().file(file("encryption.always: On\n")).build());
+        assertThat(new Configuration.Builder().file(file("encryption.always: TRUE\n")).build().encryption().always())
+                .isTrue();
         refused("s3:\n\tregion: eu-west-3\n", "(TAB) for indentation");
         refused("data: \u201cd\u201d\n", "left double quotation mark");
         refused("#".repeat(600 << 10), "is over 512 KiB");
