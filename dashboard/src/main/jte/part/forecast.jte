@@ -11,15 +11,16 @@
 @else
 <section>
 <div class="title"><h2>What moves next</h2><p>as of @template.part.time(at = forecast.bill().from())@if(forecast.isRunning()), estimated@endif</p></div>
-<p>${forecast.sentence()} ${forecast.room()}</p>
+<p>${forecast.sentence()} ${forecast.room()} @template.part.caveats(figure = "moved", caveats = forecast.bill().caveats())@template.part.caveats(figure = "deleted", caveats = forecast.bill().caveats())</p>
+@template.part.finish(at = forecast.bill().finishes(), caveats = forecast.bill().caveats())
 @if(!forecast.movesNothing())
 @template.part.weeks(forecast = forecast)
 @endif
 @if(!forecast.bill().targets().isEmpty() || !forecast.movesNothing())
 <h3>What it costs</h3>
 @if(forecast.hasPrices())
-<p>${forecast.costs()}</p>
-<p><small>Prices: ${Words.list(forecast.bill().prices())}, without tax and before compression.</small></p>
+<p>${forecast.costs()} @template.part.caveats(figure = "cost", caveats = forecast.bill().caveats())</p>
+<p><small>Prices: ${Words.list(forecast.bill().prices())}, without tax.</small></p>
 @else
 <p>No prices are known for these targets, so there is no estimate. <button type="button" class="quiet" data-prices>Enter prices</button></p>
 @endif

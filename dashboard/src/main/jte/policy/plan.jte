@@ -27,6 +27,14 @@
 @if(rule.now().objects() + rule.soon().objects() > 0)
 <li>Rule "${rule.rule()}" @if(BillAnswer.deletes(rule.action()))<strong class="alarm">deletes</strong>@elseif(rule.locks())<strong class="alarm">locks</strong>@else<strong>moves</strong>@endif @if(rule.now().objects() > 0)${Words.count(rule.now().objects(), "object")} (${Words.size(rule.now().bytes())}) at the next run${rule.soon().objects() > 0 ? ", and another " : ""}@endif@if(rule.soon().objects() > 0)${Words.count(rule.soon().objects(), "object")} (${Words.size(rule.soon().bytes())}) within 30 days@endif@if(rule.time() != null). Moving what is due takes ${rule.time().toString()}@endif</li>
 @endif
+@if(rule.waiting() != null && rule.waiting().objects() > 0)
+<li>Rule "${rule.rule()}" has ${Words.count(rule.waiting().objects(), "object")} (${Words.size(rule.waiting().bytes())}) <strong>waiting for the budget</strong></li>
+@endif
+@endfor
+@for(var caveat : plan.caveats())
+@if(!caveat.figure().equals("finish"))
+<li class="muted">${Words.sentence(caveat.text())}.</li>
+@endif
 @endfor
 @if(!plan.gained().isEmpty())
 <li>It gains ${Words.count(plan.gained().size(), "bucket")}: ${Words.list(plan.gained().subList(0, Math.min(5, plan.gained().size())))}</li>
@@ -47,6 +55,7 @@
 <li class="alarm">${problem}</li>
 @endfor
 </ul>
+@template.part.finish(at = plan.finishes(), caveats = plan.caveats())
 @if(!plan.examples().isEmpty())
 <details>
 <summary>Sample objects</summary>

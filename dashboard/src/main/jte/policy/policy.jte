@@ -42,6 +42,21 @@
 </span>@endfor</pre>
 </section>
 </div>
+!{var promise = policy.promise();}
+@if(promise != null)
+<section>
+<h2>Promised and actual</h2>
+<table>
+<thead><tr><th scope="col">Since it was applied</th><th scope="col" class="n">Promised by ${Words.when(promise.until())}</th><th scope="col" class="n">Actual</th><th scope="col" class="n">Promised in 12 months</th></tr></thead>
+<tbody>
+@for(var row : promise.rows())
+<tr><td>${row.name()}</td><td class="n">${row.promised()}</td><td class="n">${row.actual()}</td><td class="n">${row.year()}</td></tr>
+@endfor
+</tbody>
+</table>
+<p>@if(promise.finishes() != null)The plan's finishing date: ${Words.when(promise.finishes())}. @endif@for(var note : promise.notes())<small>${Words.sentence(note)}.</small> @endfor</p>
+</section>
+@endif
 <section>
 <h2>Recent runs</h2>
 @if(inForce.runs().isEmpty())

@@ -12,14 +12,16 @@ import org.jspecify.annotations.Nullable;
  * {@code problem}. While it is running, {@code looked} objects were looked at, and figures are an estimate, or empty.
  * {@code from} is the beginning of the first month. {@code prices} name the sources of the prices with their days.
  * {@code room} is null where the bill is not of all that is in force. {@code unread} is null unless objects are missing in
- * the bill; the total is not {@code complete} then.
+ * the bill; the total is not {@code complete} then. {@code finishes} is when all that is due now has moved. {@code upkeep} has the audits,
+ * backups and compaction, which are part of the total.
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record BillAnswer(@Nullable String simulation, String state, @Nullable String problem, long looked, long objects,
         long bytes,
         Instant from, String currency, List<String> prices, Line total, List<Line> rules, List<Week> weeks,
-        List<Standing> targets, @Nullable Room room, List<String> warnings, @Nullable Unread unread) {
+        List<Standing> targets, @Nullable Room room, List<String> warnings, @Nullable Unread unread,
+        @Nullable Instant finishes, List<Line> upkeep, List<Caveat> caveats) {
 
     /** Objects that rules move, or delete. One that moves and is deleted later counts in both. */
     public record Volume(long objects, long bytes) {}

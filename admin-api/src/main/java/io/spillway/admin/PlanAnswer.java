@@ -1,5 +1,6 @@
 package io.spillway.admin;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,12 +10,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A plan. {@code state} is running, done or failed. {@code version} is in force and {@code next} would be; null if there
  * is none. {@code looked} objects were looked at so far. {@code warnings} are to be known before it is put in force.
+ * {@code finishes} is when all that is due now has moved.
  */
 @Serdeable
 public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nullable Long next,
         @Nullable String runs, String state, @Nullable String problem, long looked, List<String> gained,
         List<String> lost, List<String> kept, List<RulePlan> rules, Volume holdsEnding, Volume movesEnding,
-        List<ObjectEffect> examples, List<String> problems, List<String> warnings) {
+        List<ObjectEffect> examples, List<String> problems, List<String> warnings, @Nullable Instant finishes,
+        List<Caveat> caveats) {
     /** What a person has to confirm about the policy's locks; empty if it sets none. */
     public Optional<String> irreversible() {
         List<RulePlan> locking = rules.stream().filter(RulePlan::locks).toList();
@@ -32,10 +35,10 @@ public record PlanAnswer(String plan, String policy, @Nullable Long version, @Nu
     @Serdeable
     public record Volume(long objects, long bytes) {}
 
-    /** What a rule holds, what it moves now, and what more within 30 days. {@code time} is for what goes to a target now. */
+    /** What a rule holds, what it moves now, and what more within 30 days. {@code time} is for what goes to a target now. {@code waiting} is due, and over the budget. */
     @Serdeable
     public record RulePlan(String rule, String action, Volume holds, Volume now, Volume soon,
-            LineAnswer.@Nullable TimeEstimate time) {
+            LineAnswer.@Nullable TimeEstimate time, @Nullable Volume waiting) {
         public boolean locks() {
             return action.startsWith("retain ");
         }

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A policy. {@code state} is in force, paused or frozen; {@code next} is its next run by the clock, null if there is
- * none, and {@code last} its newest run.
+ * none, and {@code last} its newest run. {@code promise} is null in a list, and for a version that was not applied from a plan at this site.
  */
 @Serdeable
 public record PolicyAnswer(String policy, long version, Instant since, String state, String account,
         List<String> containers, String runs, String window, @Nullable Instant next, @Nullable RunAnswer last,
-        String text) {
+        String text, @Nullable PromiseAnswer promise) {
     /** A version that is or was in force. */
     @Serdeable
     public record Version(long version, Instant since, String text) {}

@@ -6,7 +6,6 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * How much a policy may move out of this node in a day or a month. What does not fit waits for the next one.
@@ -34,19 +33,17 @@ public record Budget(List<Limit> limits, ZoneId zone) {
      * @param written as the policy has it, such as {@code 200 USD}
      */
     public record Limit(Period period, double most, Optional<String> currency, String written) {
+        /** How many more moves of one amount fit. One that exceeds the whole limit goes as a period's first, or it would never go. */
+        public double fitting(double used, double each) {
+            return used + each > most
+                    ? (used == 0 ? 1 : 0)
+                    : each == 0 ? Double.POSITIVE_INFINITY : Math.max(1, Math.floor((most - used) / each));
+        }
+
         @Override
         public String toString() {
             return written + (period == Period.DAY ? " a day" : " a month");
         }
-    }
-
-    /** What a plan or a bill has to say of it, since neither knows what will have been used when. */
-    public Optional<String> note() {
-        return limits.isEmpty()
-                ? Optional.empty()
-                : Optional
-                        .of("the budget of " + limits.stream().map(Limit::toString).collect(Collectors.joining(" and "))
-                                + " may hold moves back; what does not fit goes later than shown here");
     }
 
     /** The first day of the period that this instant is in. */

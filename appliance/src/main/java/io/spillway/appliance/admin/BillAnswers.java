@@ -1,6 +1,10 @@
 package io.spillway.appliance.admin;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -10,14 +14,19 @@ import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
 import io.spillway.admin.BillAnswer.Standing;
 import io.spillway.admin.BillAnswer.Week;
+import io.spillway.admin.Caveat;
+import io.spillway.admin.PromiseAnswer;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Bill.RuleBill;
 import io.spillway.policy.bill.Bill.Sum;
 import io.spillway.policy.bill.MovePrice;
+import io.spillway.policy.bill.Prognosis;
 import io.spillway.policy.bill.Terms;
 import io.spillway.policy.bill.Terms.Stored;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
+import io.spillway.tiering.cost.promise.Promise;
+import io.spillway.tiering.cost.promise.Promises;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a bill into what the API and the command line answer. */
@@ -51,7 +60,45 @@ public final class BillAnswers {
                         target -> standing(target.getKey(), target.getValue(), terms)).toList(),
                 room,
                 Stream.of(bill.protection(), terms.warnings(), bill.warnings()).flatMap(List::stream).toList(),
-                bill.unread().isEmpty() ? null : new BillAnswer.Unread(unreadRows, bill.unread()));
+                bill.unread().isEmpty() ? null : new BillAnswer.Unread(unreadRows, bill.unread()), finish(bill),
+                bill.prognosis().upkeep().stream().map(BillAnswers::line).toList(), caveats(bill));
+    }
+
+    static @Nullable Instant finish(Bill bill) {
+        return bill.prognosis().finish().map(at -> at.truncatedTo(ChronoUnit.SECONDS)).orElse(null);
+    }
+
+    static List<Caveat> caveats(Bill bill) {
+        return bill.prognosis().caveats().stream()
+                .map(caveat -> new Caveat(caveat.figure().name().toLowerCase(Locale.ROOT), caveat.text())).toList();
+    }
+
+    static PromiseAnswer of(Promises.Comparison comparison) {
+        Promise promise = comparison.promise();
+        List<String> notes = List.of(
+                "requests, egress and cost are for all use of " + String.join(" and ", promise.targets())
+                        + ". The promise leaves out later writes and reads by clients"
+                        + (comparison.others().isEmpty()
+                                ? ""
+                                : ", and the moves of " + String.join(" and ", comparison.others())),
+                "both costs count bytes uncompressed, and omit minimum charges and the storage of backups");
+        return new PromiseAnswer(promise.since(), promise.since().plus(Duration.ofDays(comparison.days())),
+                promise.finish().orElse(null), promise.currency(),
+                figures(promise.after(promise.days())), figures(promise.after(comparison.days())),
+                figures(comparison.actual()), notes);
+    }
+
+    private static PromiseAnswer.Figures figures(Promise.Figures figures) {
+        return new PromiseAnswer.Figures(figures.moved(), figures.requests(), figures.egress(),
+                figures.cost().map(BillAnswers::round).orElse(null));
+    }
+
+    private static Line line(Prognosis.UpkeepBill upkeep) {
+        Sum sum = upkeep.sum();
+        return new Line(null, "(" + upkeep.purpose().name().toLowerCase(Locale.ROOT) + ")",
+                "upkeep of " + upkeep.target(), upkeep.target(), null, 0, 0,
+                sum.requests(), null, 0, amounts(sum.months()), round(sum.firstYear().amount()),
+                sum.firstYear().complete(), null, null, null, null);
     }
 
     private static Line line(Optional<RuleBill> rule, Sum sum, boolean allRead) {

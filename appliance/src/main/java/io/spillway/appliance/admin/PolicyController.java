@@ -26,6 +26,7 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.LifecycleAnswer;
 import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.PromiseAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
@@ -52,7 +53,9 @@ import io.spillway.policy.yaml.Problem;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.run.IntentCounts;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.policy.BucketLifecycles;
+import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
 
@@ -69,10 +72,12 @@ public class PolicyController {
     private final PolicyRecords records;
     private final PolicyScheduler runs;
     private final TieringEngine engine;
+    private final Promises promises;
     private final Clock clock;
 
     PolicyController(PolicyRegistry policies, PolicyRecords records, PolicyScheduler runs, TieringEngine engine,
-            Clock clock) {
+            PolicyPlans plans, Clock clock) {
+        this.promises = plans.promises();
         this.policies = policies;
         this.records = records;
         this.runs = runs;
@@ -102,7 +107,8 @@ public class PolicyController {
     @Needs(Role.VIEWER)
     List<PolicyAnswer> list() {
         return records.list().stream()
-                .filter(record -> RequestNamespace.contains(record.policy())).map(this::answer).toList();
+                .filter(record -> RequestNamespace.contains(record.policy())).map(record -> answer(record, null))
+                .toList();
     }
 
     /** The buckets to which S3 clients have given lifecycle rules, and what those do now. */
@@ -152,7 +158,8 @@ public class PolicyController {
     @Get("/{policy}")
     @Needs(Role.VIEWER)
     PolicyAnswer show(@PathVariable String policy) {
-        return answer(inForce(policy));
+        return answer(inForce(policy),
+                promises.compare(RequestNamespace.policy(policy)).map(BillAnswers::of).orElse(null));
     }
 
     /** The versions that were in force, newest first, at most 50; any can be put in force again. */
@@ -323,7 +330,7 @@ public class PolicyController {
                 counts.byRule().getOrDefault(name, Map.of()));
     }
 
-    private PolicyAnswer answer(PolicyRecord record) {
+    private PolicyAnswer answer(PolicyRecord record, @Nullable PromiseAnswer promise) {
         Optional<PolicyVersion> version = policies.newest(record.policy());
         Optional<Instant> paused = records.timing(record.policy()).flatMap(PolicyRecords.Timing::paused);
         String state = policies.isFrozen(record.policy()) ? "frozen" : paused.isPresent() ? "paused" : "in force";
@@ -336,7 +343,7 @@ public class PolicyController {
                 runs.next(record.policy()).orElse(null),
                 runs.history(record.policy()).stream().findFirst()
                         .map(run -> answer(run, IntentCounts.NONE, null, List.of())).orElse(null),
-                record.text());
+                record.text(), promise);
     }
 
     /** Buckets may come later, so a name that none has is no reason to refuse a policy. */

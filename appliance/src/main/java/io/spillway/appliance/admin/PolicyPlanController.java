@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -194,13 +193,14 @@ public class PolicyPlanController {
                 next.map(version -> version.policy().run().toString()).orElse(null), state, problem, looked,
                 buckets.gained(), buckets.lost(), buckets.kept(),
                 next.map(version -> version.policy().rules().stream()
-                        .map(rule -> answer(rule, found.map(Found::rules).orElse(Map.of()))).toList())
+                        .map(rule -> answer(rule, found)).toList())
                         .orElse(List.of()),
                 answer(found.map(Found::holdsEnding)), answer(found.map(Found::movesEnding)),
                 found.map(Found::examples).orElse(List.of()).stream().map(effect -> answer(planned, effect)).toList(),
-                Stream.concat(found.stream().flatMap(done -> problems(done, next)),
-                        next.flatMap(version -> version.policy().budget().note()).stream()).toList(),
-                plans.warnings(planned));
+                found.stream().flatMap(done -> problems(done, next)).toList(), plans.warnings(planned),
+                found.flatMap(Found::bill).map(BillAnswers::finish).orElse(null),
+                found.flatMap(Found::bill).map(BillAnswers::caveats).orElse(List.of()).stream()
+                        .filter(caveat -> !caveat.figure().equals("cost")).toList());
     }
 
     private Stream<String> problems(Found found, Optional<PolicyVersion> next) {
@@ -208,14 +208,15 @@ public class PolicyPlanController {
                 next.map(policies.limits()::unlockable).orElse(List.of()).stream());
     }
 
-    private PlanAnswer.RulePlan answer(Rule rule, Map<String, RuleEffect> found) {
-        Optional<RuleEffect> effect = Optional.ofNullable(found.get(rule.name()));
+    private PlanAnswer.RulePlan answer(Rule rule, Optional<Found> found) {
+        Optional<RuleEffect> effect = found.map(done -> done.rules().get(rule.name()));
         long due = effect.map(RuleEffect::now).map(Amount::bytes).orElse(0L);
         return new PlanAnswer.RulePlan(rule.name(), rule.then().toString(), answer(effect.map(RuleEffect::held)),
                 answer(effect.map(RuleEffect::now)), answer(effect.map(RuleEffect::soon)),
                 due > 0 && rule.then() instanceof Rule.Action.Tier tier
                         ? LineAnswers.of(lines.upload(tier.target(), due))
-                        : null);
+                        : null,
+                answer(found.map(done -> done.waiting().get(rule.name()))));
     }
 
     private static PlanAnswer.Volume answer(Optional<Amount> amount) {
@@ -230,7 +231,11 @@ public class PolicyPlanController {
         if (effect.moveEnds()) {
             what.add("its move under way is given up");
         }
-        effect.moves().map(due -> moves(due, planned.change().plan().instant())).ifPresent(what::add);
+        effect.moves()
+                .map(due -> effect.overBudget()
+                        ? due.then() + " by rule \"" + due.rule() + "\", once the budget allows"
+                        : moves(due, planned.change().plan().instant()))
+                .ifPresent(what::add);
         return new ObjectEffect(effect.bucket().value(), effect.key().value(), effect.bytes(),
                 String.join(", ", what));
     }

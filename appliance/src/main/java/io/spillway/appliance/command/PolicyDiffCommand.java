@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.AdminClient;
@@ -20,6 +21,7 @@ import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
+import io.spillway.cli.tiering.BillReport;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
 import io.spillway.cluster.api.text.DataSize;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,7 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
         add(table, "all", both.old().total(), both.next().total());
         return "what the new text moves and costs more, or less (-), in %s:%n%n%s".formatted(both.next().currency(),
                 table)
+                + "\nWith the new text:\n" + new BillReport(both.next()).summary()
                 + both.next().warnings().stream().filter(warning -> !both.old().warnings().contains(warning))
                         .map(warning -> "\n" + Paragraph.of("- ", warning))
                         .collect(Collectors.joining());
@@ -78,7 +81,8 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
 
     private static Map<String, Line> byRule(BillAnswer bill) {
         Map<String, Line> lines = new LinkedHashMap<>();
-        bill.rules().forEach(line -> lines.put(line.rule() + " (" + line.target() + ")", line));
+        Stream.concat(bill.rules().stream(), bill.upkeep().stream())
+                .forEach(line -> lines.put(line.rule() + " (" + line.target() + ")", line));
         return lines;
     }
 

@@ -56,6 +56,7 @@ import io.spillway.tier.audit.AuditReport.Trouble;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.backup.BackupScheduler;
+import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.MeteredTransitions.Moves;
@@ -100,7 +101,7 @@ public final class StateMetrics {
             Supplier<Map<String, Long>> droppedLines, LongSupplier uncountedReads,
             Function<NamespaceName, Optional<ReplicationLag>> site,
             Supplier<List<ProtectionReport.Row>> protection, Namespaces namespaces, FormatLevels levels,
-            Clock clock) {}
+            Promises promises, Clock clock) {}
 
     StateMetrics(MeterRegistry registry, Sources sources) {
         this.registry = registry;
@@ -116,6 +117,7 @@ public final class StateMetrics {
         transfers();
         LineMetrics.refresh(this, sources.targets().lines());
         ProtectionMetrics.refresh(this::gauge, sources.protection().get(), sources.clock().instant());
+        PromiseMetrics.refresh(this, sources.promises().compareAll());
         alerts();
         site();
         certificates();

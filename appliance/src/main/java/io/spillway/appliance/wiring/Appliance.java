@@ -48,6 +48,7 @@ import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tiering.activity.TransferActivity;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.CostEstimates;
+import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.insights.Insights;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyScheduler;
@@ -98,6 +99,7 @@ public final class Appliance implements AutoCloseable {
         } else {
             context.getBean(TieringEngine.class).start();
             context.getBean(PolicyScheduler.class).start();
+            context.getBean(Promises.class).start();
             context.getBean(BackupScheduler.class).start();
             context.getBean(EvacuationJobs.class).start();
             context.getBean(RollbackJobs.class).start();

@@ -33,6 +33,7 @@ import io.spillway.statistics.UsageLedger;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.TierStatistics;
@@ -62,7 +63,8 @@ final class MetricsFactory {
     Metrics metrics(ClusterView view, TargetAdministration targets, PolicyRegistry policies, TieringEngine engine,
             MeteredTransitions moves, TierStatistics statistics, BackupScheduler backups, Webhooks webhooks,
             Alerts alerts, AccountKeys keys,
-            TransferRequests transfers, Logs logs, SitePairs pairs, ReadCache cache, BeanProvider<JobCounts> jobs,
+            TransferRequests transfers, Logs logs, SitePairs pairs, ReadCache cache, Promises promises,
+            BeanProvider<JobCounts> jobs,
             BeanProvider<ProtectionSurvey> protection) {
         return shutdown.add("metrics",
                 new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
@@ -76,7 +78,7 @@ final class MetricsFactory {
                                 ? protection.get().latest().map(ProtectionSurvey.Result::rows).orElse(List.of())
                                 : List.of(),
                         directory.namespaces(),
-                        directory.levels(), clock)).withCache(cache)
+                        directory.levels(), promises, clock)).withCache(cache)
                         .withGroups(directory.groups(), cluster.conscience()::reaches));
     }
 

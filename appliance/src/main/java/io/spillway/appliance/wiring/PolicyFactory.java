@@ -7,10 +7,12 @@ import java.util.function.Function;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.cluster.ClusterConfiguration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.StoredPolicies;
 import io.spillway.cluster.store.ScannerKeys;
@@ -20,12 +22,16 @@ import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.cost.price.EnteredPrices;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.cost.price.PriceContract;
+import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.insights.Insights;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.policy.RunConditions;
 import io.spillway.tiering.status.LocalCapacity;
+import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.target.LineSpeeds;
 import io.spillway.tiering.target.OpenTargets;
 import io.spillway.tiering.target.TargetProviders;
 import jakarta.inject.Singleton;
@@ -85,15 +91,36 @@ final class PolicyFactory {
     }
 
     @Singleton
-    PolicyPlans plans(TieringEngine engine, PolicyRegistry policies, PolicyRecords records, PriceCatalog prices) {
+    RunConditions conditions(TieringEngine engine, PriceCatalog prices, TierStatistics statistics, LineSpeeds lines,
+            OpenTargets targets) {
+        return new RunConditions(engine, prices, statistics::stored, lines, targets,
+                configuration.tier().engine().upkeep(configuration.tier().backupInterval(),
+                        ClusterConfiguration.Storage.DEFAULT.inlineBytes()));
+    }
+
+    @Singleton
+    Promises promises(NodeIdentity identity, PolicyRegistry policies, PriceCatalog prices, MeteredTransitions moves,
+            OpenTargets targets, TierStatistics statistics) {
+        return shutdown
+                .add("policy promises",
+                        new Promises(directory.texts(), directory.levels(), identity.node(), directory::leads, policies,
+                                prices,
+                                new Promises.Meters(moves::byPolicy, targets::billed, target -> statistics.latest()
+                                        .map(count -> count.of(target)).map(in -> in.bytes() + in.deadBytes())),
+                                clock));
+    }
+
+    @Singleton
+    PolicyPlans plans(TieringEngine engine, PolicyRegistry policies, PolicyRecords records, RunConditions conditions,
+            Promises promises) {
         return shutdown.add("policy plans", new PolicyPlans(engine, policies, records, directory.candidates(),
-                directory.transitions(), prices, clock, scanLock));
+                directory.transitions(), conditions, promises, clock, scanLock));
     }
 
     @Singleton
     CostEstimates estimates(PolicyRegistry policies, PriceCatalog prices, OpenTargets targets,
-            TierStatistics statistics, LocalCapacity capacity) {
-        return shutdown.add("cost estimates", new CostEstimates(policies, prices, targets, statistics,
+            RunConditions conditions, LocalCapacity capacity) {
+        return shutdown.add("cost estimates", new CostEstimates(policies, prices, targets, conditions,
                 directory.candidates(), () -> capacity.usable().free(), clock, scanLock));
     }
 

@@ -27,6 +27,7 @@ import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.BackupAnswer;
 import io.spillway.admin.BillAnswer;
+import io.spillway.admin.Caveat;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.HistoryAnswer;
 import io.spillway.admin.LostAnswer;
@@ -34,6 +35,7 @@ import io.spillway.admin.OneOffRunAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PlanAnswer.ObjectEffect;
 import io.spillway.admin.ProbeAnswer;
+import io.spillway.admin.PromiseAnswer;
 import io.spillway.admin.RecallAnswer;
 import io.spillway.admin.RecallJobAnswer;
 import io.spillway.admin.RunAnswer;
@@ -41,6 +43,7 @@ import io.spillway.admin.RunAnswer.AskedAnswer;
 import io.spillway.admin.StatusAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetAuditAnswer;
+import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.admin.call.TransferCalls;
 import io.spillway.appliance.configuration.AdminConfiguration;
@@ -125,6 +128,33 @@ class TierRoutesTest {
                     HttpResponse.BodyHandlers.ofString()).body())
                     .containsPattern("spillway_policies_paused 2(\\.0)?\n");
         }
+    }
+
+    @Test
+    void aBudgetedPlanIsWhatMovesAndItsPromiseStandsBesideTheActualFigures() throws Exception {
+        addCold();
+        tier.createBucket("raw-1");
+        for (int i = 0; i < 5; i++) {
+            tier.put("raw-1", "film" + i, new byte[100_000]);
+        }
+        String all = POLICY.replace("object.age > days(30)", "object.size > 0");
+        PlanAnswer blocked = plan(Map.of("text", all + "budget: { month: 5 USD }"));
+        PlanAnswer plan = plan(Map.of("text", all + "budget: { month: 200 KiB }"));
+        apply(plan);
+        assertThat(settled(run("archive", Instant.now())).settled()).isTrue();
+        assertThat(tier.read("raw-1", "film0")).hasSize(100_000);
+        PromiseAnswer promise = client.call(PolicyCalls.show("archive")).promise();
+
+        assertThat(blocked.rules().getLast().now().objects()).isZero();
+        assertThat(Caveat.about("moved", blocked.caveats()))
+                .anyMatch(text -> text.startsWith("nothing moves to target cold"));
+        assertThat(plan.rules().getLast().now().objects()).isEqualTo(2);
+        assertThat(plan.rules().getLast().waiting().objects()).isEqualTo(3);
+        assertThat(plan.finishes()).isAfter(Instant.now().plus(Duration.ofDays(27)));
+        assertThat(promise.year().bytes()).isEqualTo(500_000);
+        assertThat(promise.actual().bytes()).isEqualTo(200_000);
+        assertThat(promise.actual().egress()).isPositive();
+        assertThat(promise.actual().cost()).as("a folder has no prices").isNull();
     }
 
     private StatusAnswer status() throws Exception {

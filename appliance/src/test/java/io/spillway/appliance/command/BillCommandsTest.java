@@ -47,7 +47,7 @@ class BillCommandsTest {
         inventory = Files.writeString(folder.resolve("objects.csv"), rows);
     }
 
-    /** 293 MiB in packs of 16 MiB: 18.3 uploads for 0.01 a thousand (sums have four places), and 0.286 GiB for 0.0125 a month. */
+    /** 293 MiB in packs of 16 MiB: 19 uploads for 0.01 a thousand (sums have four places), and 0.286 GiB for 0.0125 a month. */
     @Test
     void theBillOfAnotherSystemsObjects() throws Exception {
         CommandRun run = simulate("--json");
@@ -57,11 +57,14 @@ class BillCommandsTest {
         assertThat(bill.currency()).isEqualTo("USD");
         assertThat(bill.objects()).isEqualTo(5_001);
         assertThat(bill.total().objects()).isEqualTo(5_000);
-        assertThat(bill.total().requests()).isEqualTo(18);
+        assertThat(bill.rules().getFirst().requests()).isEqualTo(19);
         assertThat(bill.total().oneOff()).isCloseTo(0.0002, Offset.offset(1e-9));
-        assertThat(bill.total().months()).hasSize(12).allSatisfy(month -> assertThat(month).isCloseTo(0.00358,
-                Offset.offset(1e-4)));
-        assertThat(bill.total().firstYear()).isCloseTo(0.0431, Offset.offset(1e-3));
+        assertThat(bill.rules().getFirst().months()).hasSize(12)
+                .allSatisfy(month -> assertThat(month).isCloseTo(0.00358,
+                        Offset.offset(1e-4)));
+        assertThat(bill.upkeep()).extracting(BillAnswer.Line::rule).containsExactly("(audits)", "(backups)");
+        assertThat(bill.total().firstYear()).isCloseTo(
+                0.0431 + bill.upkeep().stream().mapToDouble(BillAnswer.Line::firstYear).sum(), Offset.offset(1e-3));
         assertThat(bill.rules()).singleElement().satisfies(rule -> assertThat(rule.place()).isEqualTo(
                 "aws:us-east-1:STANDARD_IA"));
         assertThat(run.out()).contains("\"complete\":true", "\"warnings\":[");
@@ -73,7 +76,8 @@ class BillCommandsTest {
 
         assertThat(run.out().replaceAll("\n +", " ")).contains("Of 5,001 objects", "old",
                 "tier to cold (aws:us-east-1:STANDARD_IA)",
-                "moving pays after a month", "by month: ", "AWS price list for S3, 2026-10-15");
+                "moving pays after a month", "by month: ", "What is due now has moved by", "the given",
+                "AWS price list for S3, 2026-10-15");
         assertThat(run.out().lines()).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(80));
     }
 

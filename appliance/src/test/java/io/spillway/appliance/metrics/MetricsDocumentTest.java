@@ -81,6 +81,7 @@ class MetricsDocumentTest {
                     """;
             var policy = ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, text)).policy();
             tier.routes().policies().register(policy, text);
+            tier.applyByPlan("archive");
             Instant later = Instant.now().plus(Duration.ofDays(40));
             tier.routes().runs().ask("archive", Optional.of(later));
             tier.routes().runs().start();

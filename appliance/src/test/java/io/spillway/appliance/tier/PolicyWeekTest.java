@@ -27,6 +27,7 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tier.alarm.Alarm;
+import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.target.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -172,6 +173,50 @@ class PolicyWeekTest {
         assertThat(run.report().rules().getFirst().planned()).isEqualTo(2);
         assertThat(state("hot", "k")).as("the run was through with this bucket").isEmpty();
         assertThat(state("hot-2", "k")).isPresent();
+    }
+
+    /** At 31 for a MiB and a month, each day of March costs 1. */
+    @Test
+    void promisedAndActualFiguresOutlastARestartAndEndWithTheirVersion() throws Exception {
+        node.close();
+        Files.writeString(folder.resolve(TierOnDisk.PRICES), """
+                apiVersion: spillway/v1
+                prices: own
+                currency: EUR
+                source: test
+                date: 2026-12-01
+                regions:
+                  targets:
+                    classes: { cold: { storage: 31744, put: 0, get: 0 } }
+                    download: { free: 0, price: [{ price: 0 }] }
+                """);
+        open();
+        addCold();
+        node.createBucket("hot");
+        node.put("hot", "k", new byte[1 << 20]);
+        apply("hot", "", "object.size > 0");
+        node.applyByPlan("hot");
+        tier().runs().ask("hot", Optional.empty());
+        assertThat(tier().runs().runDue()).isOne();
+        assertThat(tier().engine().settle("hot", clock.now, Duration.ofMinutes(2))).isTrue();
+        tier().plans().promises().count();
+        node.close();
+        clock.now = MONDAY.plus(Duration.ofDays(10)).minusSeconds(1);
+        open();
+        while (tier().census().latest().isEmpty()) {
+            Thread.yield();
+        }
+        tier().plans().promises().count();
+        tier().plans().promises().count();
+
+        Promises.Comparison seen = tier().plans().promises().compare("hot").orElseThrow();
+        assertThat(List.of(seen.promise().after(seen.days()), seen.actual())).allSatisfy(figures -> {
+            assertThat(figures.moved()).isEqualTo(1 << 20);
+            assertThat(figures.requests()).isPositive();
+            assertThat(figures.cost().orElseThrow()).isBetween(9.99, 10.01);
+        });
+        apply("hot", "", "object.size > 1");
+        assertThat(tier().plans().promises().compare("hot")).isEmpty();
     }
 
     private TierOnDisk.Tier tier() {

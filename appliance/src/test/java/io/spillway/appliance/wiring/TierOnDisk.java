@@ -96,6 +96,7 @@ import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.insights.Insights;
+import io.spillway.tiering.policy.BackgroundScans;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
@@ -276,8 +277,20 @@ public final class TierOnDisk implements AutoCloseable {
                 () -> beans.getBean(ProtectionSurvey.class).latest().map(ProtectionSurvey.Result::rows)
                         .orElse(List.of()),
                 cluster.directory().namespaces(),
-                cluster.directory().levels(),
-                Clock.systemUTC())).withGroups(cluster.directory().groups(), cluster.conscience()::reaches);
+                cluster.directory().levels(), routes.plans().promises(), Clock.systemUTC()))
+                .withGroups(cluster.directory().groups(), cluster.conscience()::reaches);
+    }
+
+    /** Plans and applies a registered policy, which gives it a promise. */
+    public void applyByPlan(String policy) throws Exception {
+        PolicyPlans plans = routes().plans();
+        var planned = plans.plan(routes().policies().newest(policy).orElseThrow().policy(),
+                routes().records().newest(policy).orElseThrow().text(), Optional.empty());
+        while (planned.state() instanceof BackgroundScans.State.Looking) {
+            Thread.yield();
+            planned = plans.find(planned.id()).orElseThrow();
+        }
+        plans.apply(planned);
     }
 
     /** A bucket of the account. */

@@ -106,6 +106,8 @@ public final class ExplainCommand extends ClientCommand {
             text.append('\n').append(line("deleted", "%sat %s by rule \"%s\" of policy %s".formatted(
                     history.expired().size() == 1 ? "" : "version " + gone.version() + " ", gone.at(), gone.rule(),
                     gone.policy())));
+            text.append(line("still stored",
+                    gone.marked() ? "behind a delete marker, until the old version is removed" : null));
             text.append(line("can come back", "until " + gone.until() + ", with:"));
             text.append(restoreCommand(client.namespace(),
                     history.expired().size() == 1 ? List.of() : List.of("--version-id", gone.version())));

@@ -1,5 +1,6 @@
 package io.spillway.cli.tiering;
 
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -12,11 +13,13 @@ import io.spillway.admin.BillAnswer;
 import io.spillway.admin.BillAnswer.Line;
 import io.spillway.admin.BillAnswer.Unread;
 import io.spillway.admin.BillAnswer.Volume;
+import io.spillway.admin.Caveat;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.price.Money;
+import org.jspecify.annotations.Nullable;
 
 /** A bill for people: in a terminal, or as one page that needs nothing else. */
 public record BillReport(BillAnswer bill) {
@@ -25,7 +28,7 @@ public record BillReport(BillAnswer bill) {
 
     public String text() {
         StringBuilder text = new StringBuilder();
-        text.append(Paragraph.of(summary())).append('\n');
+        text.append(summary()).append('\n');
         if (!bill.rules().isEmpty()) {
             TextTable rules = new TextTable("RULE", "OBJECTS", "BYTES", "REQUESTS", "HOURS", "ONCE", "FIRST YEAR",
                     "STAYING", "PAYS", "DOES");
@@ -40,11 +43,38 @@ public record BillReport(BillAnswer bill) {
         return text.append(bill.warnings().isEmpty() ? "" : "\n").append(Paragraph.of(source())).toString();
     }
 
-    /** The rules, and their sum if there are several. */
+    /** The rules and the upkeep, and their sum if there are several. */
     private List<Line> lines() {
-        return bill.rules().size() < 2
-                ? bill.rules()
-                : Stream.concat(bill.rules().stream(), Stream.of(bill.total())).toList();
+        List<Line> lines = Stream.concat(bill.rules().stream(), bill.upkeep().stream()).toList();
+        return lines.size() < 2 ? lines : Stream.concat(lines.stream(), Stream.of(bill.total())).toList();
+    }
+
+    /** A sentence, and what it assumes. */
+    record Figure(String sentence, List<String> caveats) {
+        static Figure finish(@Nullable Instant at, List<Caveat> all) {
+            return new Figure(at == null ? "" : "What is due now has moved by " + MONTH.format(at) + ".",
+                    Caveat.about("finish", all));
+        }
+
+        static Figure amounts(String sentence, List<Caveat> all) {
+            return new Figure(sentence,
+                    Stream.of("moved", "deleted").flatMap(figure -> Caveat.about(figure, all).stream()).toList());
+        }
+
+        String text() {
+            return (sentence.isEmpty() ? "" : Paragraph.of(sentence))
+                    + caveats.stream().map(caveat -> Paragraph.of("  - ", caveat)).collect(Collectors.joining());
+        }
+
+        String html() {
+            return "<p>" + escaped(sentence) + "</p>" + caveats.stream()
+                    .map(caveat -> "<li>" + escaped(caveat) + "</li>").collect(Collectors.joining("", "<ul>", "</ul>"));
+        }
+    }
+
+    /** The amounts, the cost and the finishing date, each with what it assumes. */
+    public String summary() {
+        return figures().stream().map(Figure::text).collect(Collectors.joining());
     }
 
     private static String name(Line line) {
@@ -55,24 +85,27 @@ public record BillReport(BillAnswer bill) {
         return line.action() == null ? "" : line.action() + (line.place() == null ? "" : " (" + line.place() + ")");
     }
 
-    private String summary() {
+    private List<Figure> figures() {
         Line total = bill.total();
         String some = total.objects() > bill.objects() ? " and those that are expected" : "";
         Volume moved = bill.moved();
         Volume deleted = bill.deleted();
-        return "Of %s (%s)%s, %,d (%s) move%s within a year from %s on. %s costs %s once and %s in the first year."
+        String amounts = "Of %s (%s)%s, %,d (%s) move%s within a year from %s on."
                 .formatted(Plural.count(bill.objects(), "object"), new DataSize(bill.bytes()), some, moved.objects(),
                         new DataSize(moved.bytes()),
                         deleted.objects() == 0
                                 ? ""
-                                : " and %,d (%s) are deleted".formatted(deleted.objects(),
+                                : " and %,d (%s) expire".formatted(deleted.objects(),
                                         new DataSize(deleted.bytes())),
-                        MONTH.format(bill.from()),
-                        bill.rules().stream().anyMatch(line -> BillAnswer.protects(line.action()))
-                                ? "With protection, that"
-                                : "That",
-                        amount(total, total.oneOff()), amount(total, total.firstYear()))
+                        MONTH.format(bill.from()));
+        String cost = "%s costs %s once and %s in the first year.".formatted(
+                bill.rules().stream().anyMatch(line -> BillAnswer.protects(line.action()))
+                        ? "With protection, that"
+                        : "That",
+                amount(total, total.oneOff()), amount(total, total.firstYear()))
                 + staying(total) + unread();
+        return List.of(Figure.amounts(amounts, bill.caveats()), new Figure(cost, Caveat.about("cost", bill.caveats())),
+                Figure.finish(bill.finishes(), bill.caveats()));
     }
 
     private String unread() {
@@ -124,12 +157,9 @@ public record BillReport(BillAnswer bill) {
     }
 
     private String source() {
-        return (bill.prices().isEmpty()
-                ? "No prices are known. "
-                : "Prices: " + String.join("; ", bill.prices())
-                        + ", in " + bill.currency() + ", without tax. ")
-                + "Later reads, deletions and new data are in it only as far as the options say. Objects count in full, as if"
-                + " nothing were compressed.";
+        return bill.prices().isEmpty()
+                ? "No prices are known."
+                : "Prices: " + String.join("; ", bill.prices()) + ", in " + bill.currency() + ", without tax.";
     }
 
     private static double sum(List<Double> amounts) {
@@ -172,7 +202,7 @@ public record BillReport(BillAnswer bill) {
                 th { color: #59636e } .n { text-align: right; font-variant-numeric: tabular-nums } i { display: block; height: 12px; background: #296fc6 }
                 </style>
                 <h1>What this policy costs</h1>
-                <p>%s</p>
+                %s
                 <h2>By rule</h2>
                 <table><tr><th>Rule<th class=n>Objects<th class=n>Bytes<th class=n>Once<th class=n>First year<th class=n>Staying<th class=n>Pays<th>Does</tr>
                 %s
@@ -185,9 +215,11 @@ public record BillReport(BillAnswer bill) {
                 <p>%s</p>
                 </html>
                 """
-                .formatted(escaped(summary()), rules, escaped(bill.currency()), bars, traps.isEmpty()
-                        ? ""
-                        : "<h2>What to know before</h2>\n<ul>\n" + traps + "\n</ul>", escaped(source()));
+                .formatted(figures().stream().map(Figure::html).collect(Collectors.joining("\n")), rules,
+                        escaped(bill.currency()), bars, traps.isEmpty()
+                                ? ""
+                                : "<h2>What to know before</h2>\n<ul>\n" + traps + "\n</ul>",
+                        escaped(source()));
     }
 
     private static String cells(List<String> cells) {

@@ -61,7 +61,8 @@ public final class OutlookCommand extends ClientCommand {
                         week.policy() + ", " + week.rule()));
         return "as of " + bill.from().truncatedTo(ChronoUnit.SECONDS) + "\n\n"
                 + (bill.weeks().isEmpty() ? "No rule moves anything in the next 13 weeks.\n" : weeks.toString()) + "\n"
-                + Paragraph.of(room(bill.room())) + (bill.rules().isEmpty() ? "" : "\n" + new BillReport(bill).text());
+                + Paragraph.of(room(bill.room()))
+                + (bill.rules().isEmpty() && bill.caveats().isEmpty() ? "" : "\n" + new BillReport(bill).text());
     }
 
     private static String room(BillAnswer.@Nullable Room room) {

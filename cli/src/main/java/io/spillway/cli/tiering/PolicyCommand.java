@@ -18,6 +18,7 @@ import io.spillway.admin.Call;
 import io.spillway.admin.LifecycleAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.PromiseAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.cli.common.AnswerOptions;
@@ -167,7 +168,19 @@ public final class PolicyCommand extends ConsoleCommand {
                 last run  %s
 
                 %s""".formatted(policy.policy(), policy.version(), time(policy.since()), policy.state(),
-                next(policy), policy.runs(), policy.window(), last(policy.last()), policy.text()));
+                next(policy), policy.runs(), policy.window(), last(policy.last()),
+                promise(policy.promise()) + policy.text()));
+    }
+
+    private static String promise(@Nullable PromiseAnswer promise) {
+        if (promise == null) {
+            return "";
+        }
+        TextTable table = new TextTable("FIGURE", "PROMISED", "ACTUAL", "IN 12 MONTHS");
+        promise.rows().forEach(row -> table.add(row.name(), row.promised(), row.actual(), row.year()));
+        return table + new BillReport.Figure(
+                "Promised from " + minute(promise.since()) + " to " + minute(promise.until()) + ".", promise.notes())
+                .text() + "\n";
     }
 
     @Command(description = {"Pauses a policy's runs until it is resumed.",

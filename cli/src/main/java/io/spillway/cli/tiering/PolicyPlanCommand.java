@@ -128,11 +128,18 @@ public final class PolicyPlanCommand extends ClientCommand {
             TextTable rules = new TextTable("RULE", "HOLDS", "DUE NOW", "IN 30 DAYS", "DOES");
             plan.rules().forEach(rule -> rules.add(rule.rule(), rule.holds().objects(), sum(rule.now()),
                     sum(rule.soon()), rule.action()));
-            text.append('\n').append(rules);
+            text.append('\n').append(rules).append(BillReport.Figure.amounts("", plan.caveats()).text());
+            for (PlanAnswer.RulePlan rule : plan.rules()) {
+                if (rule.waiting() != null && rule.waiting().objects() > 0) {
+                    text.append(Paragraph
+                            .of(rule.rule() + ": " + sum(rule.waiting()) + " more are due, and wait for the budget"));
+                }
+            }
             plan.rules().stream().filter(rule -> rule.time() != null)
                     .forEach(rule -> text
                             .append(Paragraph.of(rule.rule() + ": moving what is due takes " + rule.time())));
         }
+        text.append(BillReport.Figure.finish(plan.finishes(), plan.caveats()).text());
         if (plan.holdsEnding().objects() > 0) {
             text.append("%nHolds of %,d objects (%s) END%n".formatted(plan.holdsEnding().objects(),
                     new DataSize(plan.holdsEnding().bytes())));

@@ -24,7 +24,7 @@ import io.spillway.policy.price.Tariff;
  * @param unread why objects are missing in it, if any are
  */
 public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBill> rules, List<Week> weeks,
-        List<String> warnings, List<String> protection, List<String> unread) {
+        List<String> warnings, List<String> protection, List<String> unread, Prognosis prognosis) {
     /** Stands for a rule's name in the line of a policy's {@code protect}. */
     public static final String PROTECT = "(protect)";
 
@@ -37,20 +37,23 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
     }
 
     static Bill of(long objects, long bytes, long lately, List<RuleBill> rules, List<Week> weeks,
-            List<String> warnings, List<String> protection) {
-        return new Bill(objects, bytes, lately, Sum.of(rules.stream().map(RuleBill::sum).toList()), rules, weeks,
-                warnings, protection, List.of());
+            List<String> warnings, List<String> protection, Prognosis prognosis) {
+        return new Bill(objects, bytes, lately,
+                Sum.of(Stream.concat(rules.stream().map(RuleBill::sum),
+                        prognosis.upkeep().stream().map(Prognosis.UpkeepBill::sum)).toList()),
+                rules, weeks,
+                warnings, protection, List.of(), prognosis);
     }
 
     /** The same bill with more to know before. */
     public Bill with(List<String> more) {
         return new Bill(objects, bytes, lately, total, rules, weeks,
-                Stream.concat(warnings.stream(), more.stream()).toList(), protection, unread);
+                Stream.concat(warnings.stream(), more.stream()).toList(), protection, unread, prognosis);
     }
 
     /** The same bill, of which some objects could not be read. */
     public Bill lacking(List<String> reasons) {
-        return new Bill(objects, bytes, lately, total, rules, weeks, warnings, protection, reasons);
+        return new Bill(objects, bytes, lately, total, rules, weeks, warnings, protection, reasons, prognosis);
     }
 
     /** One bill for several policies. */
@@ -62,7 +65,8 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
                         bills.stream().flatMap(bill -> bill.rules().stream()).toList(),
                         bills.stream().flatMap(bill -> bill.weeks().stream()).toList(),
                         bills.stream().flatMap(bill -> bill.warnings().stream()).distinct().toList(),
-                        bills.stream().flatMap(bill -> bill.protection().stream()).distinct().toList())
+                        bills.stream().flatMap(bill -> bill.protection().stream()).distinct().toList(),
+                        Prognosis.joined(bills.stream().map(Bill::prognosis).toList()))
                         .lacking(bills.stream().flatMap(bill -> bill.unread().stream()).toList());
     }
 
@@ -109,7 +113,7 @@ public record Bill(long objects, long bytes, long lately, Sum total, List<RuleBi
                     uselessObjects, uselessBytes);
         }
 
-        /** Whether moves pay is a question of those whose objects could stay; recalls are left out of it. */
+        /** Whether moves pay is a question of those whose objects could stay; recalls and upkeep are left out of it. */
         static Sum of(List<Sum> sums) {
             List<Sum> movable = sums.stream().filter(sum -> !sum.staying.isEmpty()).toList();
             List<Money> staying = movable.isEmpty() ? List.of() : each(movable, Sum::staying);

@@ -12,7 +12,6 @@ package io.spillway.policy.bill;
 record Lot(double objects, double bytes, double remote, double small, double smallBytes, double parts,
         double homeSmall, double homeSmallBytes) {
     static final Lot NONE = new Lot(0, 0, 0, 0, 0, 0, 0, 0);
-    static final int QUANTITIES = 8;
 
     /**
      * One object.
@@ -41,19 +40,4 @@ record Lot(double objects, double bytes, double remote, double small, double sma
                         parts * factor, homeSmall * factor, homeSmallBytes * factor);
     }
 
-    /** Adds it to {@link #QUANTITIES} sums, as {@link #plus} does, but without a new lot for each of millions. */
-    void addTo(double[] sums) {
-        sums[0] += objects;
-        sums[1] += bytes;
-        sums[2] += remote;
-        sums[3] += small;
-        sums[4] += smallBytes;
-        sums[5] += parts;
-        sums[6] += homeSmall;
-        sums[7] += homeSmallBytes;
-    }
-
-    static Lot of(double[] sums) {
-        return new Lot(sums[0], sums[1], sums[2], sums[3], sums[4], sums[5], sums[6], sums[7]);
-    }
 }

@@ -7,14 +7,14 @@ import java.time.ZonedDateTime;
 import java.util.stream.IntStream;
 
 /** The twelve months from an instant on; each ends at the same time of the same day of the month. */
-final class Months {
-    static final int COUNT = 12;
+public final class Months {
+    public static final int COUNT = 12;
 
     private final long[] begins;
     private final Instant begin;
     private final Instant end;
 
-    Months(Instant from) {
+    public Months(Instant from) {
         ZonedDateTime first = from.atZone(ZoneOffset.UTC);
         begins = IntStream.rangeClosed(0, COUNT).mapToLong(month -> first.plusMonths(month).toInstant().toEpochMilli())
                 .toArray();
@@ -27,12 +27,17 @@ final class Months {
         return end;
     }
 
+    /** How many days have passed when a month begins; {@link #COUNT} stands for the end. */
+    public int firstDay(int month) {
+        return (int) Duration.ofMillis(begins[month] - begins[0]).toDays();
+    }
+
     Duration length(int month) {
         return Duration.ofMillis(begins[month + 1] - begins[month]);
     }
 
     /** How many months have passed then, with the part of the last one: from 0 to {@link #COUNT}. */
-    double passed(Instant instant) {
+    public double passed(Instant instant) {
         // Two instants of the language are too far away to be counted in milliseconds.
         if (!instant.isBefore(end)) {
             return COUNT;

@@ -69,7 +69,7 @@ final class ProtectionCost {
                 .formatted(money(copies.once()), money(copies.months().getFirst().plus(standing)),
                         there.bytes() > 0 ? ", with the " + size(Math.round(there.bytes())) + " there already" : "",
                         policy.rules().stream().anyMatch(Rule::isHold)
-                                ? ". Held objects are counted, though they are never copied"
+                                ? ". Held objects are not copied"
                                 : "");
     }
 
@@ -116,7 +116,7 @@ final class ProtectionCost {
                 : price.text(prices.book().currency());
     }
 
-    private static String size(long bytes) {
+    static String size(long bytes) {
         int power = Math.max(0, (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
         return power == 0
                 ? bytes + " B"

@@ -9,23 +9,22 @@ import java.util.Map;
  * @param packObjects that share one remote object at most
  * @param partsFrom bytes from which a remote object is sent in parts
  * @param partBytes of one part
- * @param questions that a move asks its target about each remote object: whose the target is, and two proofs
  * @param others targets in which objects stand otherwise
  */
-public record RemoteLayout(long packBytes, int packObjects, long partsFrom, long partBytes, int questions,
+public record RemoteLayout(long packBytes, int packObjects, long partsFrom, long partBytes,
         Map<String, RemoteLayout> others) {
     public RemoteLayout {
         others = Map.copyOf(others);
     }
 
     /** The same in all targets. */
-    public RemoteLayout(long packBytes, int packObjects, long partsFrom, long partBytes, int questions) {
-        this(packBytes, packObjects, partsFrom, partBytes, questions, Map.of());
+    public RemoteLayout(long packBytes, int packObjects, long partsFrom, long partBytes) {
+        this(packBytes, packObjects, partsFrom, partBytes, Map.of());
     }
 
     /** The same in all targets but these. */
     public RemoteLayout but(Map<String, RemoteLayout> targets) {
-        return new RemoteLayout(packBytes, packObjects, partsFrom, partBytes, questions, targets);
+        return new RemoteLayout(packBytes, packObjects, partsFrom, partBytes, targets);
     }
 
     /** How objects stand in this target. */
@@ -35,7 +34,7 @@ public record RemoteLayout(long packBytes, int packObjects, long partsFrom, long
 
     /** Every object alone. */
     public static RemoteLayout single(long partsFrom, long partBytes) {
-        return new RemoteLayout(0, 1, partsFrom, partBytes, 3);
+        return new RemoteLayout(0, 1, partsFrom, partBytes);
     }
 
     /** An object's share of a remote object. */

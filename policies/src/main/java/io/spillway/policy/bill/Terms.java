@@ -8,6 +8,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import io.spillway.policy.forecast.Conditions;
+import io.spillway.policy.forecast.Destination;
+import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
 
 /**
@@ -27,12 +30,13 @@ import io.spillway.policy.price.Tariff;
  */
 public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Stored> already, Optional<Tariff> here,
         Map<String, List<Tariff>> alternatives, double readShare, Growth growth, Optional<Instant> until,
-        RemoteLayout layout, double bytesPerSecond, List<String> warnings) {
+        RemoteLayout layout, double bytesPerSecond, List<String> warnings, Conditions conditions) {
 
     public Terms(Instant from, Map<String, Tariff> targets, Map<String, Stored> already, Optional<Tariff> here,
             Map<String, List<Tariff>> alternatives, double readShare, Growth growth, Optional<Instant> until,
             RemoteLayout layout, double bytesPerSecond) {
-        this(from, targets, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond, List.of());
+        this(from, targets, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond, List.of(),
+                Conditions.IDEAL);
     }
 
     public Terms {
@@ -65,8 +69,32 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
                 }
             }
         });
-        return new Terms(from, kept, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond,
-                all);
+        return new Terms(from, kept, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond, all,
+                conditions);
+    }
+
+    /** Terms without any price, limit or upkeep. */
+    public static Terms unpriced(Instant from) {
+        return new Terms(from, Map.of(), Map.of(), Optional.empty(), Map.of(), 0, new Growth.None(), Optional.empty(),
+                RemoteLayout.single(Long.MAX_VALUE, 1), 0);
+    }
+
+    public Terms under(Conditions other) {
+        return new Terms(from, targets, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond,
+                warnings, other);
+    }
+
+    public Destination destination(String target) {
+        RemoteLayout there = layout.in(target);
+        Optional<Tariff> tariff = Optional.ofNullable(targets.get(target));
+        return new Destination(target, there.packBytes(), there.packObjects(), tariff,
+                size -> tariff.map(prices -> new MovePrice(prices, there).of(size)).orElse(Money.UNKNOWN));
+    }
+
+    /** After twelve months, or when the objects are deleted. */
+    Instant end() {
+        Instant year = new Months(from).end();
+        return until.filter(year::isAfter).orElse(year);
     }
 
     /** What is in a target. */
@@ -75,7 +103,7 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
     }
 
     /** Bytes that lie in a target already. */
-    long alreadyIn(String target) {
+    public long alreadyIn(String target) {
         return already.getOrDefault(target, Stored.NOTHING).bytes();
     }
 

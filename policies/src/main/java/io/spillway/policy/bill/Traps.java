@@ -34,7 +34,7 @@ record Traps(String rule, Line line, Terms terms, Months months, Sum sum) {
             smallObjects(prices, all, month, found);
             overhead(prices, all, month, found);
             earlyDeletion(prices, found);
-            requests(prices, found);
+            requests(found);
             reading(prices, all, month, found);
             archive(prices, found);
             cheaper(prices, found);
@@ -88,16 +88,11 @@ record Traps(String rule, Line line, Terms terms, Months months, Sum sum) {
         }
     }
 
-    private void requests(Tariff prices, List<String> found) {
+    private void requests(List<String> found) {
         Money year = sum.firstYear();
         if (sum.once().amount() > 0.5 * year.amount() && sum.once().amount() >= 1) {
             found.add("%s of the first year's %s are for the move itself".formatted(
                     money(sum.once()), money(year)));
-        }
-        Money questions = prices.questions(line.moved.remote() * terms.layout().questions());
-        if (questions.amount() >= 1 && questions.amount() > 0.01 * year.amount()) {
-            found.add("verifying %,d copies is not in this estimate and costs %s more, once".formatted(
-                    Math.round(line.moved.remote() * Simulation.copies(line.target)), money(questions)));
         }
     }
 

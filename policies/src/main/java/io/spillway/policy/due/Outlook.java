@@ -71,6 +71,16 @@ public final class Outlook {
                 reign -> reign.dueFrom(instant).stream()).min(Comparator.comparing(Due::at)).map(this::sinceCreation);
     }
 
+    /** A time in which one rule decides: from one instant on, and before another. */
+    public record Term(Instant from, Instant until, Rule rule) {}
+
+    /** All the times in which a rule decides, in order. */
+    public List<Term> terms() {
+        return reigns.stream().flatMap(
+                reign -> reign.when().spans().stream().map(span -> new Term(span.from(), span.until(), reign.rule())))
+                .sorted(Comparator.comparing(Term::from)).toList();
+    }
+
     private Due sinceCreation(Due due) {
         return facts.createdKnown().filter(due.at()::isBefore).map(
                 created -> new Due(created, due.rule(), due.then())).orElse(due);

@@ -1,15 +1,13 @@
 package io.spillway.policy.due;
 
-import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 import io.spillway.policy.Policy;
-import io.spillway.policy.due.Outlook.Due;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Folder;
@@ -28,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class Outlooks {
     /** Bounds the memory; the objects of further groups have their outlooks worked out one by one. */
     private static final int MOST = 50_000;
-    /** After every time that a policy can name. */
-    private static final Duration LATE = Duration.ofDays(100 * 366);
 
     private final Policy policy;
     private final List<Leaf> timeless;
@@ -96,55 +92,41 @@ public final class Outlooks {
         }
     }
 
-    /** What is due next, asked at any instant from the first to the last. Between two equal answers there is no other. */
-    private record Answer(Instant first, Instant last, Optional<Due> due) {}
-
     /** Objects that the policy tells apart only by time. */
     public final class Alike {
         private final Facts example;
         private final Instant created;
-        private final Outlook outlook;
-        private final Map<Moves, Answer> answers = new HashMap<>();
+        private final List<Outlook.Term> terms;
 
         private Alike(Facts example, Instant created) {
             this.example = example;
             this.created = created;
-            this.outlook = written(created);
+            this.terms = written(created).terms();
         }
 
-        /** What {@link Outlook#nextDue(Instant, java.util.function.Predicate)} says of an object of this group. */
-        public Optional<Due> nextDue(Facts facts, Instant instant, Moves kind) {
+        /** The {@link Outlook#terms} of an object of this group. */
+        public List<Outlook.Term> terms(Facts facts) {
             // Old versions count from when they were replaced, too.
             if (asksForDates || asksForReads && facts.latestRead(1).isPresent() || endsLocked(facts)
                     || hasOwnMtime(facts)
                     || !facts.place().isCurrent()) {
-                return Outlook.of(policy, facts).nextDue(instant, kind);
+                return Outlook.of(policy, facts).terms();
             }
             Instant written = facts.createdKnown().orElseThrow();
-            return answer(moved(instant, written, created), kind).map(
-                    due -> new Due(moved(due.at(), created, written), due.rule(), due.then()));
+            List<Outlook.Term> own = new ArrayList<>(terms.size());
+            for (Outlook.Term term : terms) {
+                own.add(new Outlook.Term(moved(term.from(), created, written), moved(term.until(), created, written),
+                        term.rule()));
+            }
+            return own;
         }
 
         /** Moved by the time between the two others. With durations, this would be a fifth of the work of a bill. */
         private static Instant moved(Instant instant, Instant from, Instant to) {
-            return Instant.ofEpochSecond(instant.getEpochSecond() + to.getEpochSecond() - from.getEpochSecond(),
-                    (long) instant.getNano() + to.getNano() - from.getNano());
-        }
-
-        private Optional<Due> answer(Instant instant, Moves kind) {
-            if (instant.isBefore(created)) {
-                // What began before the creation is told as of then, so here answers may be equal with others between them.
-                return outlook.nextDue(instant, kind);
-            }
-            Answer known = answers.get(kind);
-            if (known != null && !instant.isBefore(known.first()) && !instant.isAfter(known.last())) {
-                return known.due();
-            }
-            Optional<Due> due = outlook.nextDue(instant, kind);
-            Instant late = created.plus(LATE);
-            answers.put(kind, new Answer(outlook.nextDue(created, kind).equals(due) ? created : instant,
-                    outlook.nextDue(late, kind).equals(due) && late.isAfter(instant) ? late : instant, due));
-            return due;
+            return instant.equals(Instant.MIN) || instant.equals(Instant.MAX)
+                    ? instant
+                    : Instant.ofEpochSecond(instant.getEpochSecond() + to.getEpochSecond() - from.getEpochSecond(),
+                            (long) instant.getNano() + to.getNano() - from.getNano());
         }
 
         /** The outlook of such an object if it is written at this instant, and never read, and its folder is left alone from then on. */

@@ -180,10 +180,14 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      * @param share of the objects and bytes that are read in the month
      */
     public Money reading(Stock stock, double share) {
-        double read = gigabytes(stock.bytes() * share);
-        double free = download.free() + gigabytes(stock.bytes()) * download.freeShare();
         return fetching(stock.objects() * share, stock.bytes() * share)
-                .plus(stepped(download.steps(), 0, Math.max(0, read - free)));
+                .plus(egress(stock.bytes() * share, stock.bytes()));
+    }
+
+    /** What it costs to send bytes to the internet in a month in which so many are stored. */
+    public Money egress(double bytes, double stored) {
+        return stepped(download.steps(), 0,
+                Math.max(0, gigabytes(bytes) - download.free() - gigabytes(stored) * download.freeShare()));
     }
 
     /** What it costs to read objects without sending them out of the provider's region. */

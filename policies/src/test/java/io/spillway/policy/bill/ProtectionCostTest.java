@@ -44,7 +44,7 @@ class ProtectionCostTest {
     }
 
     private static String rule(int age, String then) {
-        return "rules: [{ name: r, when: 'object.age > days(" + age + ")', then: " + then + " }]";
+        return "rules: [{ name: r, when: 'object.age >= days(" + age + ")', then: " + then + " }]";
     }
 
     @Test

@@ -17,7 +17,7 @@ class RoomTest {
     private static Room room(long free, Week... weeks) {
         return Room.of(
                 new Bill(9, 900, 400, Bill.Sum.of(List.of()), List.of(), List.of(weeks), List.of(), List.of(),
-                        List.of()),
+                        List.of(), Prognosis.NONE),
                 NOW, free);
     }
 
@@ -51,7 +51,9 @@ class RoomTest {
     @Test
     void nothingIsFullWhereNothingComes() {
         Room room = Room.of(
-                new Bill(0, 0, 0, Bill.Sum.of(List.of()), List.of(), List.of(), List.of(), List.of(), List.of()), NOW,
+                new Bill(0, 0, 0, Bill.Sum.of(List.of()), List.of(), List.of(), List.of(), List.of(), List.of(),
+                        Prognosis.NONE),
+                NOW,
                 1);
 
         assertThat(room.staying()).isEmpty();

@@ -28,7 +28,7 @@ class SimulationTest {
     /** Ninety days after it, three whole months have passed. */
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final RemoteLayout ALONE = RemoteLayout.single(Long.MAX_VALUE, 1);
-    private static final RemoteLayout PACKS = new RemoteLayout(16 << 20, 4096, Long.MAX_VALUE, 1, 0);
+    private static final RemoteLayout PACKS = new RemoteLayout(16 << 20, 4096, Long.MAX_VALUE, 1);
     private static final Policy ALL = TestPolicies.of("object.size > 0 => { tier: warm }").policy();
     private static final Offset<Double> CENT = Offset.offset(0.01);
 
@@ -231,8 +231,8 @@ class SimulationTest {
 
         Bill.Sum total = Simulation.bill(List.of(simulation)).total();
 
-        // 200 GB x 0.03, and of the way home the first 100 GB are free.
-        assertThat(total.once().amount()).isCloseTo(200 * 0.03 + 100 * 0.09, Offset.offset(0.001));
+        // 200 GB x 0.03, and of the way home the first 100 GB are free. It comes in 51,200 ranges.
+        assertThat(total.once().amount()).isCloseTo(200 * 0.03 + 100 * 0.09 + 51.2 * 0.01, Offset.offset(0.001));
         assertThat(total.months().getFirst().amount()).isCloseTo(-0.8, Offset.offset(0.001));
     }
 

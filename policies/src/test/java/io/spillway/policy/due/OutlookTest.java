@@ -98,13 +98,10 @@ class OutlookTest {
         Outlooks outlooks = new Outlooks(policy);
         for (int round = 0; round < 60; round++) {
             Facts facts = random.facts();
-            Instant now = random.instant();
-            for (Moves kind : List.of(Moves.FROM_HERE, new Moves(Optional.of("warm")), new Moves(Optional.of("x")))) {
-                if (facts.createdKnown().isPresent()) {
-                    assertThat(outlooks.of(facts).nextDue(facts, now, kind))
-                            .as(() -> "seed %d: %s for %s at %s".formatted(seed, policy, facts, now))
-                            .isEqualTo(Outlook.of(policy, facts).nextDue(now, kind));
-                }
+            if (facts.createdKnown().isPresent()) {
+                assertThat(outlooks.of(facts).terms(facts))
+                        .as(() -> "seed %d: %s for %s".formatted(seed, policy, facts))
+                        .isEqualTo(Outlook.of(policy, facts).terms());
             }
         }
     }

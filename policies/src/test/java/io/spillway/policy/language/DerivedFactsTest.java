@@ -16,7 +16,6 @@ import io.spillway.policy.Rule;
 import io.spillway.policy.TestPolicies;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.due.Moves;
 import io.spillway.policy.due.Outlook;
 import io.spillway.policy.due.Outlooks;
 import io.spillway.policy.evaluation.Evaluator;
@@ -150,8 +149,8 @@ class DerivedFactsTest {
                 Outlook outlook = Outlook.of(policy, facts);
                 assertThat(outlook.ruleAt(now)).isEqualTo(
                         verdict instanceof Verdict.Apply apply ? Optional.of(apply.rule()) : Optional.empty());
-                assertThat(shared.of(facts).nextDue(facts, now, Moves.FROM_HERE))
-                        .isEqualTo(outlook.nextDue(now, Moves.FROM_HERE));
+                assertThat(shared.of(facts).terms(facts))
+                        .isEqualTo(outlook.terms());
                 var evaluation = new MemoryEvaluation(facts, now);
                 assertThat(policy.rules()).noneMatch(rule -> rule.matches(evaluation) == Truth.TRUE
                         && Pushdown.of(rule.when()).candidates().accept(evaluation) != Truth.TRUE);

@@ -2,9 +2,12 @@ package io.spillway.tier.engine;
 
 import java.time.Duration;
 
+import io.spillway.cluster.api.transition.Expiry;
+import io.spillway.policy.forecast.Conditions;
 import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.collect.CollectSettings;
 import io.spillway.tier.move.MoveSettings;
+import io.spillway.tier.target.TargetWatch;
 
 /**
  * How the engine works.
@@ -33,5 +36,12 @@ public record EngineSettings(int parallelMoves, long besideClients, boolean adap
         if (!interval.isPositive()) {
             throw new IllegalArgumentException("tier.interval must be positive, it is " + interval);
         }
+    }
+
+    /** These settings as a forecast needs them, with two that are not the engine's own. */
+    public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes) {
+        return new Conditions.Upkeep(move.releaseGrace(), Expiry.KEPT, collect.grace(), move.packs().dead(),
+                backupEvery, TargetWatch.EVERY,
+                audit.every(), audit.requests(), audit.bytes(), inlineBytes);
     }
 }

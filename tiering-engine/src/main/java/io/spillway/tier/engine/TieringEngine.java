@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
@@ -29,6 +30,7 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
+import io.spillway.policy.Budget;
 import io.spillway.policy.Policy;
 import io.spillway.policy.scope.Glob;
 import io.spillway.policy.scope.Scope;
@@ -313,6 +315,18 @@ public final class TieringEngine implements AutoCloseable {
     /** The same of a target, which may have a budget of its own. */
     public Optional<Spending.Waits> waits(String target) {
         return ports.targets().rest(target).map(rest -> new Spending.Waits(rest.reason(), Optional.of(rest.until())));
+    }
+
+    /** The policy as a run would get it at the pool's present level. Changes nothing. */
+    public Policy pressed(Policy.PolicyVersion version, Instant instant) throws ObjectStoreException {
+        return parts.relief()
+                .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING), engines::releasedElsewhere)
+                .policy().policy();
+    }
+
+    /** See {@link Spending#spent}. */
+    public Map<Budget.Limit, Double> spent(Policy policy, Instant instant) {
+        return parts.spending().spent(policy, instant);
     }
 
     /** The targets that a budget of money shuts, each with the reason; see {@link Spending#unpriced}. */

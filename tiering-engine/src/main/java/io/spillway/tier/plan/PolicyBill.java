@@ -10,12 +10,12 @@ import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -32,11 +32,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Simulation;
 import io.spillway.policy.bill.Terms;
-import io.spillway.policy.fact.Facts;
-import io.spillway.policy.fact.Facts.Place;
-import io.spillway.tier.run.FolderFacts;
 import io.spillway.tier.run.GovernedContainers;
-import io.spillway.tier.run.ObjectFacts;
 
 /**
  * What a policy would cost over the catalogue as it is now. Reads every object of some buckets and changes nothing.
@@ -58,6 +54,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
                 terms);
     }
 
+    public PolicyBill with(Terms other) {
+        return new PolicyBill(candidates, covers, policy, other);
+    }
+
     /** What a bill is told while it is made, and tells. */
     public interface Course {
         /** Told now and then how many objects were looked at; by any thread. */
@@ -73,11 +73,11 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     }
 
     /** A part of a bucket that one thread takes. */
-    private record Piece(ContainerEntry container, Pages pages) {}
+    private record Piece(int number, ContainerEntry container, Pages pages) {}
 
     private interface Pages {
         /** Counts the next page, and returns how many objects it had; empty at the end. */
-        OptionalInt countNext(Simulation simulation) throws ObjectStoreException;
+        OptionalInt countNext(BucketFeed feed) throws ObjectStoreException;
     }
 
     /** Some objects of a bucket that holds so many. */
@@ -89,14 +89,14 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
             return Bill.joined(List.of());
         }
         estimate(QUICK, SAMPLE).ifPresent(course::estimated);
-        Queue<Piece> pieces = new ConcurrentLinkedQueue<>();
+        Queue<Piece> pieces = new LinkedBlockingQueue<>();
         Set<String> unread = new ConcurrentSkipListSet<>();
         GovernedContainers.each(candidates, covers, Optional.empty(), container -> {
-            for (Outlines part : outlines(container, unread)) {
-                pieces.add(new Piece(container, current(container, part)));
+            if (BucketFeed.needsOld(policy)) {
+                pieces.add(new Piece(pieces.size(), container, old(container)));
             }
-            if (policy.judgesOld(false)) {
-                pieces.add(new Piece(container, old(container)));
+            for (Outlines part : outlines(container, unread)) {
+                pieces.add(new Piece(pieces.size(), container, current(part)));
             }
             return course.goesOn();
         });
@@ -121,14 +121,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         }
     }
 
-    private Pages current(ContainerEntry container, Outlines part) {
-        var folders = new FolderFacts(candidates, container, policy);
-        return simulation -> {
+    private static Pages current(Outlines part) {
+        return feed -> {
             List<Outline> page = part.next();
-            folders.prefetch(page.stream().map(Outline::key));
-            for (Outline outline : page) {
-                simulation.add(folders.addTo(facts(container, outline)), outline.target(), outline.stays());
-            }
+            feed.add(page, 1);
             return page.isEmpty() ? OptionalInt.empty() : OptionalInt.of(page.size());
         };
     }
@@ -136,12 +132,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     /** Noncurrent versions and delete markers. */
     private Pages old(ContainerEntry container) {
         PlacedWalk walk = candidates.placed(container.ref());
-        var folders = new FolderFacts(candidates, container, policy);
-        return simulation -> {
+        return feed -> {
             Optional<List<Placed>> page = walk.next(PAGE);
             for (Placed old : page.orElse(List.of())) {
-                simulation.add(folders.of(old.version()).withPlace(old.place()), old.version().target(),
-                        old.version().stays());
+                feed.add(old);
             }
             return page.map(found -> OptionalInt.of(found.size())).orElseGet(OptionalInt::empty);
         };
@@ -190,10 +184,12 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         Simulation simulation = new Simulation(policy, terms);
         for (Piece piece = pieces.poll(); piece != null && course.goesOn(); piece = pieces.poll()) {
             try {
-                OptionalInt page = piece.pages().countNext(simulation);
+                simulation.beginPart(piece.number());
+                var feed = new BucketFeed(candidates, piece.container(), policy, simulation);
+                OptionalInt page = piece.pages().countNext(feed);
                 while (page.isPresent() && course.goesOn()) {
                     course.looked(objects.addAndGet(page.getAsInt()));
-                    page = piece.pages().countNext(simulation);
+                    page = piece.pages().countNext(feed);
                 }
             } catch (ObjectStoreException e) {
                 unread.add(unread(piece.container(), e));
@@ -240,20 +236,8 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         Simulation simulation = new Simulation(policy, terms);
         for (Sample sample : samples) {
             double weight = (double) sample.objects() / sample.outlines().size() * all / covered;
-            var folders = new FolderFacts(candidates, sample.container(), policy);
-            for (Outline outline : sample.outlines()) {
-                simulation.add(folders.addTo(facts(sample.container(), outline)), outline.target(), outline.stays(),
-                        weight);
-            }
+            new BucketFeed(candidates, sample.container(), policy, simulation).add(sample.outlines(), weight);
         }
         return Optional.of(Simulation.bill(List.of(simulation)));
-    }
-
-    private static Facts facts(ContainerEntry container, Outline outline) {
-        Facts facts = new Facts(container.account().value(), container.name().value(), outline.key(), outline.size(),
-                outline.created(), outline.lastRead().orElse(null), outline.tags().pairs(), outline.lockedUntil(),
-                Place.CURRENT);
-        return ObjectFacts.withMetadata(outline.reads().isEmpty() ? facts : facts.withReads(outline.reads()),
-                outline.metadata());
     }
 }

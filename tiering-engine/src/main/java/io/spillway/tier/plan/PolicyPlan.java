@@ -3,14 +3,12 @@ package io.spillway.tier.plan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ContainerName;
@@ -23,27 +21,26 @@ import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Candidates.Placed;
 import io.spillway.cluster.api.transition.Candidates.PlacedWalk;
-import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.SiteCopies;
-import io.spillway.cluster.api.transition.SiteCopies.Answer;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.policy.Budget;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
+import io.spillway.policy.bill.Bill;
+import io.spillway.policy.bill.Prognosis;
+import io.spillway.policy.bill.Simulation;
 import io.spillway.policy.due.Moves;
 import io.spillway.policy.due.Outlook;
 import io.spillway.policy.due.Outlook.Due;
 import io.spillway.policy.evaluation.Evaluator;
-import io.spillway.policy.evaluation.RuleNotices;
-import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
 import io.spillway.tier.run.FolderFacts;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.PolicyGate;
-import io.spillway.tier.run.Retainer;
 
 /**
  * Compares the version of a policy that is in force with the one that would follow. Reads every object of the buckets that
@@ -55,12 +52,10 @@ import io.spillway.tier.run.Retainer;
  * @param instant that decides what moves now
  */
 public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCopies copies,
-        Optional<PolicyVersion> from, Optional<PolicyVersion> to, Instant instant) {
+        Optional<PolicyVersion> from, Optional<PolicyVersion> to, Instant instant, NextRun run) {
     /** How far a plan looks ahead. */
-    public static final Duration AHEAD = Duration.ofDays(30);
+    public static final Duration AHEAD = Prognosis.SOON;
     private static final int OBJECTS = 500;
-    /** Of each kind: enough to see whether a rule means what its author meant. */
-    private static final int EXAMPLES = 3;
 
     /** Buckets by name: which the policy would gain, lose and keep. */
     public record Buckets(List<String> gained, List<String> lost, List<String> kept) {}
@@ -85,9 +80,10 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      * @param moves when and by which rule its bytes move, if they do within {@link #AHEAD}
      * @param holdEnds whether a rule holds it now and none would then
      * @param moveEnds whether a move that is under way would be given up
+     * @param overBudget whether it is due now and waits for the budget; {@code moves} has the earliest time then
      */
     public record Effect(ContainerName bucket, ObjectKey key, long bytes, Optional<Due> moves, boolean holdEnds,
-            boolean moveEnds) {}
+            boolean moveEnds, boolean overBudget) {}
 
     /**
      * What the change would do.
@@ -101,16 +97,13 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      * @param examples a few effects of each kind
      * @param problems buckets that could not be read
      * @param notices of rules that match nothing, or that depend on which age they read
+     * @param waiting by rule, what is due now and does not fit the budget
+     * @param bill of the version that would follow
      */
     public record Found(Buckets buckets, long objects, Map<String, RuleEffect> rules, Amount holdsEnding,
             Amount movesEnding, Map<String, Amount> fetched, List<Braked> braked, List<Uncopied> uncopied,
-            List<Effect> examples, List<String> problems, List<String> notices) {
-        /** The same with these notices first. */
-        public Found after(List<String> first) {
-            return new Found(buckets, objects, rules, holdsEnding, movesEnding, fetched, braked, uncopied, examples,
-                    problems, Stream.concat(first.stream(), notices.stream()).toList());
-        }
-    }
+            List<Effect> examples, List<String> problems, List<String> notices, Map<String, Amount> waiting,
+            Optional<Bill> bill) {}
 
     /** @param reason why, and what can be done */
     public record Uncopied(ContainerName bucket, long objects, String reason) {}
@@ -141,53 +134,72 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      * @param goesOn asked before each page; the plan of one that may not go on is of no use
      */
     public Found find(LongConsumer looked, BooleanSupplier goesOn) throws ObjectStoreException {
-        var count = new Count(new LinkedHashMap<>());
-        to.ifPresent(version -> version.policy().rules().forEach(
-                rule -> count.rules.put(rule.name(), RuleEffect.NONE)));
+        var sums = new PlanSums(to, copies, instant);
+        NextRun.Pass pass = run.begin(budget());
+        Optional<Simulation> simulation = to.map(version -> new Simulation(version.policy(), pass.terms()));
         List<String> problems = new ArrayList<>();
         each(container -> {
-            count.enter();
-            FolderFacts folders = folders(container);
+            sums.enter();
             try {
-                Optional<ObjectKey> after = Optional.empty();
-                List<Candidate> page = page(container, after);
-                while (!page.isEmpty() && goesOn.getAsBoolean()) {
-                    folders.prefetch(page);
-                    for (Candidate candidate : page) {
-                        count.add(container, folders.of(candidate), candidate);
+                Optional<BucketFeed> feed = governs(to, container)
+                        ? Optional.of(new BucketFeed(candidates, container, to.orElseThrow().policy(),
+                                simulation.orElseThrow()))
+                        : Optional.empty();
+                walk(container, _ -> true, () -> {
+                    looked.accept(sums.objects());
+                    return goesOn.getAsBoolean();
+                }, (facts, candidate) -> {
+                    Optional<Intent> open = open(container, candidate);
+                    sums.add(container, facts, candidate, effect(container, facts, candidate, open, pass));
+                    if (feed.isPresent()) {
+                        feed.get().add(facts, candidate, open);
                     }
-                    looked.accept(count.objects);
-                    page = page(container, Optional.of(page.getLast().generation().key()));
-                }
-                findOld(container, count, looked, goesOn);
-                count.leave(container);
+                });
+                sums.leave(container);
             } catch (ObjectStoreException e) {
                 problems.add("bucket " + container.name() + " could not be read: " + e.getMessage());
             }
             return goesOn.getAsBoolean();
         });
-        return new Found(buckets(), count.objects, count.rules, count.holdsEnding, count.movesEnding, count.fetched,
-                count.braked, count.uncopied, count.examples, problems,
-                count.notices.map(notices -> notices.found(count.rules.keySet().stream()
-                        .filter(rule -> !RuleEffect.NONE.equals(count.rules.get(rule))).collect(Collectors.toSet())))
-                        .orElse(List.of()));
+        return sums.found(buckets(), problems, simulation.filter(_ -> goesOn.getAsBoolean())
+                .map(whole -> Simulation.bill(List.of(whole)).lacking(problems)));
     }
 
-    private void findOld(ContainerEntry container, Count count, LongConsumer looked, BooleanSupplier goesOn)
+    private interface Visitor {
+        void visit(Facts facts, Candidate candidate) throws ObjectStoreException;
+    }
+
+    /** Goes through a bucket as a run does: its old versions, and then the current ones for as long as their keys are wanted. */
+    private void walk(ContainerEntry container, Predicate<ObjectKey> wanted, BooleanSupplier goesOn, Visitor visitor)
             throws ObjectStoreException {
-        if (Stream.of(from, to).flatMap(Optional::stream).noneMatch(version -> version.policy().judgesOld(true))) {
-            return;
-        }
         FolderFacts folders = folders(container);
-        PlacedWalk walk = candidates.placed(container.ref());
-        Optional<List<Placed>> page = walk.next(OBJECTS);
-        while (page.isPresent() && goesOn.getAsBoolean()) {
-            for (Placed old : page.get()) {
-                count.add(container, folders.of(old.version()).withPlace(old.place()), old.version());
+        if (Stream.of(from, to).flatMap(Optional::stream).map(PolicyVersion::policy).anyMatch(BucketFeed::needsOld)) {
+            PlacedWalk walk = candidates.placed(container.ref());
+            for (var page = walk.next(OBJECTS); page.isPresent() && goesOn.getAsBoolean(); page = walk.next(OBJECTS)) {
+                for (Placed old : page.get()) {
+                    visitor.visit(folders.of(old.version()).withPlace(old.place()), old.version());
+                }
             }
-            looked.accept(count.objects);
-            page = walk.next(OBJECTS);
         }
+        List<Candidate> page = page(container, Optional.empty());
+        while (!page.isEmpty() && goesOn.getAsBoolean()) {
+            folders.prefetch(page);
+            for (Candidate candidate : page) {
+                if (!wanted.test(candidate.generation().key())) {
+                    return;
+                }
+                visitor.visit(folders.of(candidate), candidate);
+            }
+            page = page(container, Optional.of(page.getLast().generation().key()));
+        }
+    }
+
+    private Budget budget() {
+        return to.map(version -> version.policy().budget()).orElse(Budget.NONE);
+    }
+
+    private Optional<Intent> open(ContainerEntry container, Candidate candidate) throws ObjectStoreException {
+        return candidate.intended() ? transitions.latest(container.ref(), candidate.generation()) : Optional.empty();
     }
 
     /**
@@ -198,10 +210,19 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     public List<Effect> effects(Optional<ContainerName> bucket, Optional<ObjectKey> after, Last last)
             throws ObjectStoreException {
         List<Effect> effects = new ArrayList<>();
+        Optional<NextRun.Pass> resumed = bucket.flatMap(name -> after.flatMap(key -> run.resume(name, key)));
+        NextRun.Pass pass = resumed.isPresent() ? resumed.get() : run.begin(budget());
         // The bucket itself comes first again, behind the key.
         boolean[] found = {false};
         each(container -> {
             int order = bucket.map(name -> container.name().value().compareTo(name.value())).orElse(1);
+            if (!budget().limits().isEmpty() && (order > 0 || resumed.isEmpty())) {
+                // What comes before the page has used some of the budget.
+                walk(container,
+                        key -> order < 0 || (order == 0 && after.filter(end -> key.compareTo(end) <= 0).isPresent()),
+                        () -> true,
+                        (facts, candidate) -> effect(container, facts, candidate, open(container, candidate), pass));
+            }
             if (order < 0) {
                 return true;
             }
@@ -209,10 +230,12 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
             List<Candidate> page = page(container, order == 0 ? after : Optional.empty());
             folders.prefetch(page);
             for (Candidate candidate : page) {
-                effect(container, folders.of(candidate), candidate).ifPresent(effects::add);
+                effect(container, folders.of(candidate), candidate, open(container, candidate), pass)
+                        .ifPresent(effects::add);
             }
             if (!page.isEmpty()) {
                 found[0] = true;
+                run.pause(container.name(), page.getLast().generation().key(), pass);
                 last.at(container.name(), page.getLast().generation().key());
             }
             return !found[0];
@@ -236,7 +259,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
                 Stream.concat(from.stream(), to.stream()).map(PolicyVersion::policy).toArray(Policy[]::new));
     }
 
-    private static boolean governs(Optional<PolicyVersion> version, ContainerEntry container) {
+    static boolean governs(Optional<PolicyVersion> version, ContainerEntry container) {
         return version.filter(known -> GovernedContainers.governs(known, container)).isPresent();
     }
 
@@ -244,19 +267,21 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         return candidates.page(container.ref(), CandidateFilter.ALL, after, OBJECTS);
     }
 
-    private Optional<Effect> effect(ContainerEntry container, Facts facts, Candidate candidate)
-            throws ObjectStoreException {
+    private Optional<Effect> effect(ContainerEntry container, Facts facts, Candidate candidate, Optional<Intent> open,
+            NextRun.Pass pass) {
         Optional<Action> before = action(from, container, facts);
         Optional<Action> then = action(to, container, facts);
-        Optional<Intent> open = candidate.intended()
-                ? transitions.latest(container.ref(), candidate.generation())
-                : Optional.empty();
         Optional<Due> moves = governs(to, container)
-                ? next(to.orElseThrow().policy(), facts, candidate, instant)
+                ? next(facts, candidate, pass)
                         .filter(due -> isToMove(candidate, due.then()))
                         .flatMap(due -> afterRelease(due, candidate, open))
-                        .filter(due -> !due.at().isAfter(instant.plus(AHEAD)) && !isLocked(facts, candidate, due))
+                        .map(due -> isLocked(facts, candidate, due)
+                                ? new Due(candidate.lockedUntil(), due.rule(), due.then())
+                                : due)
+                        .filter(due -> !due.at().isAfter(instant.plus(AHEAD)))
                 : Optional.empty();
+        Optional<Due> later = moves
+                .flatMap(due -> pass.heldBack(due, candidate).map(until -> new Due(until, due.rule(), due.then())));
         boolean holdEnds = before.filter(Action.Hold.class::isInstance).isPresent()
                 && then.filter(Action.Hold.class::isInstance).isEmpty();
         boolean moveEnds = facts.place().isCurrent() && open.isPresent()
@@ -264,7 +289,16 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         return moves.isEmpty() && !holdEnds && !moveEnds
                 ? Optional.empty()
                 : Optional.of(new Effect(container.name(), candidate.generation().key(),
-                        candidate.generation().length(), moves, holdEnds, moveEnds));
+                        candidate.generation().length(), later.or(() -> moves), holdEnds, moveEnds, later.isPresent()));
+    }
+
+    /** A capacity rule moves only what frees space now. */
+    private Optional<Due> next(Facts facts, Candidate candidate, NextRun.Pass pass) {
+        Optional<Due> pressed = pass.pressed(facts);
+        return pressed.isPresent()
+                ? pressed.filter(
+                        _ -> candidate.tieredTo().isEmpty() && candidate.stays().filter(instant::isBefore).isEmpty())
+                : next(to.orElseThrow().policy(), facts, candidate, instant);
     }
 
     private Optional<Action> action(Optional<PolicyVersion> version, ContainerEntry container, Facts facts) {
@@ -279,7 +313,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      */
     public static Optional<Due> next(Policy policy, Facts facts, Candidate candidate, Instant now) {
         Outlook outlook = Outlook.of(policy, facts);
-        return outlook.nextDue(now, new Moves(candidate.target(),
+        return outlook.nextDue(now, new Moves(candidate.tieredTo(),
                 candidate.storagePolicy().map(StoragePolicyName::value))).or(() -> outlook.nextDue(now))
                 .map(due -> candidate.stays()
                         .filter(until -> !(due.then() instanceof Action.Recall) && until.isAfter(due.at()))
@@ -326,117 +360,4 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         return to.or(() -> from).orElseThrow().policy().name();
     }
 
-    /** @param current how many of the objects are not old versions */
-    private record Expiring(long objects, long current, long bytes) {
-        static final Expiring NONE = new Expiring(0, 0, 0);
-
-        Expiring plus(Expiring more) {
-            return new Expiring(objects + more.objects, current + more.current, bytes + more.bytes);
-        }
-    }
-
-    /** The sums, for one thread. */
-    private final class Count {
-        private final Map<String, RuleEffect> rules;
-        private final List<Effect> examples = new ArrayList<>();
-        private final Optional<RuleNotices> notices = to.map(version -> new RuleNotices(version.policy(), instant));
-        private final Map<String, Integer> shown = new LinkedHashMap<>();
-        private Amount holdsEnding = Amount.NONE;
-        private Amount movesEnding = Amount.NONE;
-        private final Map<String, Amount> fetched = new TreeMap<>();
-        private final List<Braked> braked = new ArrayList<>();
-        private final List<Uncopied> uncopied = new ArrayList<>();
-        private long objects;
-        /** Of the bucket at hand: all versions, and the current ones among them. */
-        private Amount all = Amount.NONE;
-        private Amount current = Amount.NONE;
-        private Expiring expiring = Expiring.NONE;
-        /** What expires there only with a copy, by the site that is to have it. */
-        private final Map<String, Expiring> requiring = new TreeMap<>();
-
-        private Count(Map<String, RuleEffect> rules) {
-            this.rules = rules;
-        }
-
-        void add(ContainerEntry container, Facts facts, Candidate candidate) throws ObjectStoreException {
-            objects++;
-            long size = candidate.generation().length();
-            if (governs(to, container)) {
-                notices.orElseThrow().add(facts, 1);
-                to.orElseThrow().policy().retention(facts, instant)
-                        .filter(lock -> Retainer.isDue(candidate, lock, instant))
-                        .ifPresent(lock -> rules.computeIfPresent(lock.rule(),
-                                (_, rule) -> new RuleEffect(rule.held(), rule.now().plus(size), rule.soon())));
-            }
-            boolean isCurrent = facts.place().isCurrent();
-            all = all.plus(size);
-            current = isCurrent ? current.plus(size) : current;
-            if (governs(to, container)
-                    && Evaluator.evaluate(to.orElseThrow(), facts, instant) instanceof Verdict.Apply held
-                    && held.then() instanceof Action.Hold) {
-                rules.computeIfPresent(held.rule(),
-                        (_, rule) -> new RuleEffect(rule.held().plus(size), rule.now(), rule.soon()));
-            }
-            Optional<Effect> found = effect(container, facts, candidate);
-            if (found.isEmpty()) {
-                return;
-            }
-            Effect effect = found.get();
-            effect.moves().ifPresent(due -> rules.computeIfPresent(due.rule(), (_, rule) -> due.at().isAfter(instant)
-                    ? new RuleEffect(rule.held(), rule.now(), rule.soon().plus(size))
-                    : new RuleEffect(rule.held(), rule.now().plus(size), rule.soon())));
-            if (effect.moves().filter(due -> due.then() instanceof Action.Expire && !due.at().isAfter(instant))
-                    .isPresent()) {
-                Expiring one = new Expiring(1, isCurrent ? 1 : 0, size);
-                Optional<String> site = ((Action.Expire) effect.moves().get().then()).requires();
-                expiring = site.isPresent() ? expiring : expiring.plus(one);
-                site.ifPresent(name -> requiring.merge(name, one, Expiring::plus));
-            }
-            if (effect.moves().filter(due -> due.then() instanceof Action.Tier
-                    || due.then() instanceof Action.Recall && !candidate.local()).isPresent()) {
-                candidate.target().ifPresent(from -> fetched.put(from,
-                        fetched.getOrDefault(from, Amount.NONE).plus(size)));
-            }
-            holdsEnding = effect.holdEnds() ? holdsEnding.plus(size) : holdsEnding;
-            movesEnding = effect.moveEnds() ? movesEnding.plus(size) : movesEnding;
-            String kind = effect.holdEnds() + " " + effect.moveEnds() + " "
-                    + effect.moves().map(due -> due.rule() + due.at().isAfter(instant)).orElse("");
-            if (shown.merge(kind, 1, Integer::sum) <= EXAMPLES) {
-                examples.add(effect);
-            }
-        }
-
-        void enter() {
-            all = Amount.NONE;
-            current = Amount.NONE;
-            expiring = Expiring.NONE;
-            requiring.clear();
-        }
-
-        /** Counts as the brake will, as if nothing had expired there lately. Old versions are judged first. */
-        void leave(ContainerEntry container) {
-            requiring.forEach((site, due) -> {
-                if (copies.look(site, container.ref(), List.of(), 0) instanceof Answer.Wait(String reason)) {
-                    uncopied.add(new Uncopied(container.name(), due.objects(), reason));
-                } else {
-                    expiring = expiring.plus(due);
-                }
-            });
-            int part = to.map(version -> version.policy().brake()).orElse(100);
-            long room = all.bytes() / 100 * part + all.bytes() % 100 * part / 100;
-            long bytes = room >= expiring.bytes()
-                    ? expiring.objects()
-                    : (long) ((double) room / expiring.bytes() * expiring.objects());
-            long oldExpiring = expiring.objects() - expiring.current();
-            long old = Math.min(oldExpiring,
-                    Math.max(Expiry.ALWAYS, Math.min(all.objects() * part / 100, bytes)));
-            long going = old < oldExpiring
-                    ? old
-                    : old + Math.min(expiring.current(),
-                            Math.max(Expiry.ALWAYS - old, Math.min(current.objects() * part / 100, bytes - old)));
-            if (going < expiring.objects()) {
-                braked.add(new Braked(container.name(), going, expiring.objects() - going, all.objects()));
-            }
-        }
-    }
 }

@@ -104,6 +104,19 @@ public final class PressureRelief {
     /** The same run, with the rules that make room now. */
     public synchronized RunRequest apply(RunRequest request, LongSupplier releasedElsewhere)
             throws ObjectStoreException {
+        return press(request, releasedElsewhere, texts);
+    }
+
+    /** What {@link #apply} would return now. It stores nothing, and keeps no run or release waiting. */
+    public RunRequest preview(RunRequest request, LongSupplier releasedElsewhere) throws ObjectStoreException {
+        String name = NAME + request.policy().policy().name();
+        KeptTexts copy = new KeptTexts.InMemoryTexts();
+        copy.put(name, texts.find(name));
+        return press(request, releasedElsewhere, copy);
+    }
+
+    private RunRequest press(RunRequest request, LongSupplier releasedElsewhere, KeptTexts latches)
+            throws ObjectStoreException {
         Policy policy = request.policy().policy();
         Map<String, Pressure> pressures = new LinkedHashMap<>();
         for (Rule rule : policy.rules()) {
@@ -116,7 +129,7 @@ public final class PressureRelief {
             return request;
         }
         PoolUse use = pool.use().get();
-        Set<String> on = on(request, pressures, use);
+        Set<String> on = on(request, pressures, use, latches);
         if (on.isEmpty()) {
             return request;
         }
@@ -144,7 +157,7 @@ public final class PressureRelief {
                 RunRequest.Reach.EVERYTHING);
     }
 
-    private Set<String> on(RunRequest request, Map<String, Pressure> pressures, PoolUse use)
+    private static Set<String> on(RunRequest request, Map<String, Pressure> pressures, PoolUse use, KeptTexts texts)
             throws ObjectStoreException {
         String name = NAME + request.policy().policy().name();
         Set<String> before = texts.find(name).stream().flatMap(String::lines).collect(Collectors.toSet());

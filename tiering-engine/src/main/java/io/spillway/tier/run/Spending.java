@@ -88,7 +88,7 @@ public final class Spending {
 
     /** What a run of the policy may move now. */
     public Allowance allowance(Policy policy) throws ObjectStoreException {
-        return policy.budget().limits().isEmpty() ? Allowance.ALL : new Counted(policy, used(policy));
+        return policy.budget().limits().isEmpty() ? Allowance.ALL : new Counted(policy, used(policy, time.instant()));
     }
 
     /** Whether something of the policy waits, because it did not fit into the budget of this day or month. */
@@ -99,12 +99,16 @@ public final class Spending {
         }
         return policy.budget().limits().isEmpty()
                 ? Optional.empty()
-                : used(policy).stream().filter(used -> used.full).findFirst()
+                : used(policy, time.instant()).stream().filter(used -> used.full).findFirst()
                         .map(used -> new Waits(used.reason(), Optional.of(used.until)));
     }
 
-    private List<Used> used(Policy policy) throws ObjectStoreException {
-        Instant now = time.instant();
+    /** What is used of each limit in the period of an instant. */
+    public Map<Limit, Double> spent(Policy policy, Instant instant) {
+        return used(policy, instant).stream().collect(Collectors.toMap(used -> used.limit, used -> used.amount));
+    }
+
+    private List<Used> used(Policy policy, Instant now) {
         Budget budget = policy.budget();
         List<Used> all = new ArrayList<>();
         List<String> lines = texts.find(NAME + policy.name()).stream().flatMap(String::lines).toList();
@@ -143,9 +147,8 @@ public final class Spending {
             return key + amount + "\t" + (full ? "full" : "open") + "\t" + limit.written();
         }
 
-        /** A move that is larger than the whole budget goes as the first one, or it would wait for ever. */
         boolean fits(double more) {
-            return amount == 0 || amount + more <= limit.most();
+            return limit.fitting(amount, more) > 0;
         }
 
         String reason() {

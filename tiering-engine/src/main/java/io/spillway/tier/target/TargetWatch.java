@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TargetWatch {
     /** Some hundred small reads a day for each target. */
-    private static final Duration EVERY = Duration.ofMinutes(5);
+    public static final Duration EVERY = Duration.ofMinutes(5);
     /** Between two looks that failed reads have asked for. */
     private static final Duration LEAST = Duration.ofSeconds(5);
     /** While moves stand still, or a target does not answer. */

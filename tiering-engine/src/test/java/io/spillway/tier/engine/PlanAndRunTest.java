@@ -11,8 +11,10 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
 import io.spillway.cluster.api.transition.Expiry.Expired;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.bill.Terms;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
+import io.spillway.tier.plan.NextRun;
 import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.plan.PolicyPlan.Amount;
 import io.spillway.tier.plan.PolicyPlan.Braked;
@@ -42,7 +44,7 @@ class PlanAndRunTest extends EngineScenario {
     private PolicyPlan plan(PolicyVersion next, Instant at) {
         return new PolicyPlan(node.directory().candidates(), node.directory().transitions(), SiteCopies.NONE,
                 Optional.empty(),
-                Optional.of(next), at);
+                Optional.of(next), at, new NextRun(() -> Terms.unpriced(at)));
     }
 
     private static Found find(PolicyPlan plan) throws Exception {

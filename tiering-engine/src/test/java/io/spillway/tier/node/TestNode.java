@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 import io.spillway.cloud.api.CloudException;
@@ -123,7 +124,7 @@ public final class TestNode implements AutoCloseable {
     private final AtomicInteger reads = new AtomicInteger();
     private volatile boolean frozen;
     private volatile boolean clients;
-    private volatile Optional<MovePrice> price = Optional.empty();
+    private volatile Function<String, Optional<MovePrice>> prices = _ -> Optional.empty();
     private volatile PoolUse room = new PoolUse(1 << 30, 1 << 30);
 
     /** What a test may change of a node. */
@@ -208,7 +209,7 @@ public final class TestNode implements AutoCloseable {
 
         @Override
         public Optional<MovePrice> price(String target) {
-            return price;
+            return prices.apply(target);
         }
     }
 
@@ -295,7 +296,7 @@ public final class TestNode implements AutoCloseable {
             DirectoryChunkVolume.initialise(volume, new VolumeIdentity(CLUSTER, NODE, new VolumeId(UUID.randomUUID())));
         }
         CloudStore plain = setup.target().open(folder);
-        CloudStore deep = new FolderTarget().open(folder.resolve("deep"));
+        CloudStore deep = setup.target().openDeep(folder.resolve("deep"));
         CloudStore far = new FolderTarget().open(folder.resolve("far"));
         var reader = new AtomicReference<CloudReader>(setup.decoration().apply(plain));
         var restores = new AtomicReference<Optional<ArchiveRestores>>(Optional.empty());
@@ -399,7 +400,11 @@ public final class TestNode implements AutoCloseable {
 
     /** From now on room in the targets costs something, and requests do not. */
     public void knowPrices() {
-        price = Optional.of(new MovePrice(Tariff.disks(1, "USD"), RemoteLayout.single(64 << 20, 16 << 20)));
+        knowPrices(_ -> new MovePrice(Tariff.disks(1, "USD"), RemoteLayout.single(64 << 20, 16 << 20)));
+    }
+
+    public void knowPrices(Function<String, MovePrice> byTarget) {
+        prices = byTarget.andThen(Optional::of);
     }
 
     public void emptyNoMore() throws IOException {

@@ -14,6 +14,11 @@ public interface TestTarget {
     /** Opens the target of the node in this folder, with keys under {@link TestNode#PREFIX}; the node closes it. */
     CloudStore open(Path folder) throws IOException;
 
+    /** Opens the second target. */
+    default CloudStore openDeep(Path folder) throws IOException {
+        return new FolderTarget().open(folder);
+    }
+
     default Target.Layout layout() {
         return Target.Layout.PACKS;
     }

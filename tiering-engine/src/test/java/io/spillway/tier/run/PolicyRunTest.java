@@ -17,6 +17,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
@@ -101,6 +102,11 @@ class PolicyRunTest {
         @Override
         public boolean hasObjectLock(ContainerRef container) throws ObjectStoreException {
             return directory.hasObjectLock(container);
+        }
+
+        @Override
+        public Versioning versioning(ContainerRef container) throws ObjectStoreException {
+            return directory.versioning(container);
         }
 
         @Override

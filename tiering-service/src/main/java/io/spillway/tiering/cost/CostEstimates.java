@@ -3,7 +3,6 @@ package io.spillway.tiering.cost;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,6 @@ import io.spillway.policy.bill.Bill.RuleBill;
 import io.spillway.policy.bill.Room;
 import io.spillway.policy.bill.Terms;
 import io.spillway.policy.bill.Terms.Growth;
-import io.spillway.policy.bill.Terms.Stored;
 import io.spillway.policy.bill.Worth;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.scope.Scope;
@@ -34,8 +32,7 @@ import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.policy.BackgroundScans;
 import io.spillway.tiering.policy.BackgroundScans.State;
 import io.spillway.tiering.policy.PolicyRegistry;
-import io.spillway.tiering.status.MeteredTransitions;
-import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tiering.policy.RunConditions;
 import io.spillway.tiering.target.OpenTargets;
 
 /** Estimates the cost of proposed and active policies over the current objects. */
@@ -47,7 +44,7 @@ public final class CostEstimates implements AutoCloseable {
     private static final Duration FRESH_OF_FEW = Duration.ofMinutes(1);
 
     private final PolicyRegistry policies;
-    private final TierStatistics census;
+    private final RunConditions conditions;
     private final Candidates candidates;
     private final PriceCatalog prices;
     private final OpenTargets targets;
@@ -72,11 +69,11 @@ public final class CostEstimates implements AutoCloseable {
      * @param free bytes on the disks here
      * @param turn see {@link BackgroundScans}
      */
-    public CostEstimates(PolicyRegistry policies, PriceCatalog prices, OpenTargets targets, TierStatistics census,
+    public CostEstimates(PolicyRegistry policies, PriceCatalog prices, OpenTargets targets, RunConditions conditions,
             Candidates candidates, LongSupplier free, Clock clock, Lock turn) {
         this.targets = targets;
         this.policies = policies;
-        this.census = census;
+        this.conditions = conditions;
         this.candidates = candidates;
         this.prices = prices;
         this.free = free;
@@ -161,14 +158,7 @@ public final class CostEstimates implements AutoCloseable {
     }
 
     private Terms terms(BillRequest request) throws TierException {
-        Map<String, Stored> already = new HashMap<>();
-        census.latest().ifPresent(count -> count.targets().forEach((target, in) -> {
-            if (!target.equals(MeteredTransitions.HERE)) {
-                already.put(target, new Stored(in.objects(), in.bytes()));
-            }
-        }));
-        BillRequest asked = request.staying().isPresent() ? request : request.staying(prices.disks());
-        return prices.terms(asked, clock.instant(), already);
+        return conditions.terms(request, clock.instant());
     }
 
     private Made begin(BackgroundScans<Subject, Bill> reads, List<PolicyBill> bills, String name, Terms terms) {
@@ -176,7 +166,8 @@ public final class CostEstimates implements AutoCloseable {
             List<Bill> done = new ArrayList<>();
             long before = 0;
             for (PolicyBill bill : bills) {
-                done.add(bill.make(new Part(course, before, bills.size() == 1)));
+                done.add(bill.with(conditions.of(bill.policy(), terms))
+                        .make(new Part(course, before, bills.size() == 1)));
                 before += done.getLast().objects();
             }
             Bill whole = Bill.joined(done);

@@ -1,6 +1,7 @@
 package io.spillway.tiering.policy;
 
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,11 +24,10 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
-import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Terms;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tier.plan.PolicyBill;
+import io.spillway.tier.plan.NextRun;
 import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.plan.PolicyPlan.Amount;
 import io.spillway.tier.plan.PolicyPlan.Buckets;
@@ -35,6 +35,7 @@ import io.spillway.tier.plan.PolicyPlan.Found;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.BillRequest;
 import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.policy.BackgroundScans.State;
 
 /**
@@ -53,12 +54,17 @@ public final class PolicyPlans implements AutoCloseable {
     private final Candidates candidates;
     private final Transitions transitions;
     private final PriceCatalog prices;
+    private final RunConditions conditions;
+    private final Promises promises;
     private final Clock clock;
     private final BackgroundScans<Change, Found> reads;
 
     public PolicyPlans(TieringEngine engine, PolicyRegistry policies, PolicyRecords records,
-            Candidates candidates, Transitions transitions, PriceCatalog prices, Clock clock, Lock turn) {
-        this.prices = prices;
+            Candidates candidates, Transitions transitions, RunConditions conditions, Promises promises, Clock clock,
+            Lock turn) {
+        this.prices = conditions.prices();
+        this.conditions = conditions;
+        this.promises = promises;
         this.engine = engine;
         this.policies = policies;
         this.records = records;
@@ -108,32 +114,26 @@ public final class PolicyPlans implements AutoCloseable {
 
     private Planned begin(String policy, Optional<String> text, Optional<PolicyVersion> next, Optional<Instant> at)
             throws ObjectStoreException {
-        var plan = new PolicyPlan(candidates, transitions, engine.copies(), policies.newest(policy), next,
-                at.orElseGet(clock::instant));
+        Instant instant = at.orElseGet(clock::instant);
+        var plan = new PolicyPlan(candidates, transitions, engine.copies(), policies.newest(policy), next, instant,
+                new NextRun(() -> next.isPresent() ? terms(next.get().policy(), instant) : Terms.unpriced(instant)));
         return planned(reads.begin(new Change(policy, text, plan, basis(plan)),
-                course -> plan.find(course::looked, course::goesOn).after(protectionCost(next, course))));
+                course -> plan.find(course::looked, course::goesOn)));
     }
 
-    /** Reads the buckets once more, since the plan itself looks only at objects that a rule may match. */
-    private List<String> protectionCost(Optional<PolicyVersion> next, BackgroundScans.Course<Found> course)
-            throws ObjectStoreException {
-        if (next.isEmpty() || !next.get().policy().protect().isOn()) {
-            return List.of();
-        }
+    private Terms terms(Policy policy, Instant instant) throws ObjectStoreException {
         try {
-            Terms terms = prices.terms(new BillRequest(Map.of(), Optional.empty(), 0, new Terms.Growth.None(),
-                    Optional.empty(), Optional.empty(), 0).staying(prices.disks()), clock.instant(), Map.of())
-                    .inOneCurrency(next.get().policy().protect().target().stream().toList());
-            Bill bill = PolicyBill.of(candidates, next.get(), terms).make(new PolicyBill.Course() {
-                @Override
-                public boolean goesOn() {
-                    return course.goesOn();
-                }
-            });
-            return Stream.concat(bill.protection().stream(), bill.unread().stream()).toList();
-        } catch (TierException e) {
-            return List.of("protection cannot be priced: " + e.getMessage());
+            return conditions.of(policy,
+                    conditions.terms(BillRequest.PLAIN, instant).inOneCurrency(policy.targets().toList()));
+        } catch (TierException _) {
+            // An invalid price book has its own alarm, and runs have no prices then either.
+            return conditions.of(policy, Terms.unpriced(instant));
         }
+    }
+
+    /** What applied plans have promised. */
+    public Promises promises() {
+        return promises;
     }
 
     /** What the change does to a history, if it shortens or ends one. */
@@ -251,7 +251,7 @@ public final class PolicyPlans implements AutoCloseable {
      * @throws TierException if the plan is not complete, or what it showed is no longer so
      */
     public synchronized void apply(Planned planned) throws TierException, ObjectStoreException {
-        if (!(planned.state() instanceof State.Done)) {
+        if (!(planned.state() instanceof State.Done<Found>(Found found))) {
             throw new TierException("the plan is not complete; wait until it is");
         }
         Basis now = basis(planned.change().plan());
@@ -267,12 +267,17 @@ public final class PolicyPlans implements AutoCloseable {
             engine.alarmBook().clear(PolicyRegistry.siteOf(planned.change().policy()));
             engine.lookAtBrakes();
             protect();
+            promises.forget(planned.change().policy());
             return;
         }
         PolicyVersion next = planned.change().plan().to().orElseThrow();
         boolean sameSchedule = planned.change().plan().from().filter(
                 former -> former.policy().run().equals(next.policy().run())).isPresent();
         policies.register(next.policy(), planned.change().text().get());
+        Terms terms = planned.change().plan().run().terms();
+        // A plan as of another day promises nothing about the days from now on.
+        found.bill().filter(_ -> Duration.between(terms.from(), clock.instant()).toDays() == 0)
+                .ifPresent(bill -> promises.make(policies.newest(next.policy().name()).orElse(next), bill, terms));
         engine.alarmBook().clear("policy " + planned.change().policy());
         engine.lookAtBrakes();
         protect();

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -56,6 +57,8 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     private final Map<String, Moves> sinceStart = new TreeMap<>();
     /** Taken from the counts since the start, it leaves those of today. */
     private final Map<String, Moves> before = new TreeMap<>();
+    /** As many as there were policies since the start. */
+    private final Map<String, Long> byPolicy = new ConcurrentHashMap<>();
     private LocalDate day;
     /** Whether there are counts that the file lacks; then it is written soon. */
     private boolean unkept;
@@ -171,6 +174,7 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     private void count(Intent intent, TransitionState next) {
         if (next instanceof TransitionState.Committed || next instanceof TransitionState.Recalled) {
             Work.arrived(1, intent.generation().length());
+            attribute(intent, intent.generation().length());
         }
         switch (next) {
             case TransitionState.Committed committed ->
@@ -185,6 +189,17 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
                 {
                 }
         }
+    }
+
+    private void attribute(Intent intent, long bytes) {
+        if (intent.cause() instanceof Cause.ByRule rule) {
+            byPolicy.merge(rule.policy(), bytes, Long::sum);
+        }
+    }
+
+    /** The bytes that each policy's rules have moved or recalled since the start. */
+    public Map<String, Long> byPolicy() {
+        return Map.copyOf(byPolicy);
     }
 
     private synchronized void add(String target, Moves moves) {
@@ -231,6 +246,7 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
                 .mapToLong(intent -> intent.generation().length()).sum();
         add(pack.remote().target(), new Moves(committed.size(), bytes, 0, 0, 0));
         Work.arrived(committed.size(), bytes);
+        attribute(pack.intents().getFirst(), bytes);
         return committed;
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudKey;
@@ -42,6 +43,7 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.keys.AccountKeys;
+import io.spillway.policy.bill.Terms;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.engine.TieringPorts;
 import org.jspecify.annotations.Nullable;
@@ -143,6 +145,14 @@ public final class TierStatistics {
                     releasing + other.releasing, shredded + other.shredded, deadBytes + other.deadBytes,
                     Stream.concat(backup.stream(), other.backup.stream()).max(Comparator.naturalOrder()));
         }
+    }
+
+    /** What each target and pair holds by the newest count. */
+    public Map<String, Terms.Stored> stored() {
+        return latest().stream().flatMap(count -> count.targets().entrySet().stream())
+                .filter(in -> !in.getKey().equals(MeteredTransitions.HERE))
+                .collect(Collectors.toMap(Map.Entry::getKey,
+                        in -> new Terms.Stored(in.getValue().objects(), in.getValue().bytes())));
     }
 
     /** The newest count; empty while the first one takes long. */

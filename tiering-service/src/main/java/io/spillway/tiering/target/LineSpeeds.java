@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +22,8 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.policy.Budget;
+import io.spillway.policy.forecast.Conditions;
 
 /** The last measurement of each target's line, and the durations that plans derive from it. */
 public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels levels, InstantSource clock) {
@@ -86,6 +90,34 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
 
     public Estimate download(String target, long bytes) {
         return slowest(target, bytes, this::downloadRate);
+    }
+
+    /**
+    * The line to a single target, for a forecast.
+    *
+    * @param given a rate that stands in for the measured one
+    * @param spent the target's budgets of bytes, with their use
+    */
+    public Conditions.Link link(String target, Optional<Double> given, Map<Budget.Limit, Double> spent) {
+        TargetRateLimit limit = TargetRateLimit.of(targets.find(target).map(TargetRecord::settings).orElse(Map.of()));
+        Optional<Double> upload = given.or(() -> find(target).map(measured -> (double) measured.speed().upload()));
+        String line = upload.map(
+                rate -> (given.isPresent() ? "the given " : "the measured ") + new DataSize(Math.round(rate)) + "/s")
+                .orElse(limit.limitsBytesAlways() ? "an unmeasured line" : "an assumed " + ASSUMED + "/s");
+        return new Conditions.Link(rate(limit, upload),
+                rate(limit, given.or(() -> downloadRate(target).map(Long::doubleValue))),
+                new Budget(List.copyOf(spent.keySet()), limit.zone()), spent, line + " to target " + target
+                        + limit.text()
+                                .map(text -> ", limited to " + text
+                                        + (text.contains("calls") ? " (limits on calls are not counted)" : ""))
+                                .orElse(""));
+    }
+
+    private static ToDoubleFunction<Instant> rate(TargetRateLimit limit, Optional<Double> line) {
+        return at -> {
+            double rate = Math.min(limit.at(at).bytes(), line.orElse(Double.POSITIVE_INFINITY));
+            return Double.isFinite(rate) ? Math.max(1, rate) : (double) ASSUMED.bytes();
+        };
     }
 
     private Estimate slowest(String target, long bytes, Function<String, Optional<Long>> rate) {

@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
@@ -40,8 +41,11 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.keys.AccountKeys;
 import io.spillway.line.Line;
+import io.spillway.policy.Budget;
+import io.spillway.policy.forecast.Traffic;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
+import io.spillway.tier.target.BilledCalls;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
@@ -184,6 +188,20 @@ public final class OpenTargets implements Targets, AutoCloseable {
     private Optional<Rest> restOfOne(String name) {
         return opened(name).flatMap(target -> budget.usedUpUntil(name, target.pace()))
                 .map(until -> new Rest("the budget of target " + name + " is used up", until));
+    }
+
+    /** A target's budgets of bytes, with their use. */
+    public Map<Budget.Limit, Double> spent(String name) {
+        return records.find(name).map(target -> budget.spentBytes(name, TargetRateLimit.of(target.settings())))
+                .orElse(Map.of());
+    }
+
+    /** What this node has asked of each target since its start, as providers bill it. */
+    public Map<String, Traffic> billed() {
+        synchronized (open) {
+            return open.entrySet().stream()
+                    .collect(Collectors.toMap(Map.Entry::getKey, target -> BilledCalls.of(target.getValue().store())));
+        }
     }
 
     /** How the limits of a target's day and month stand. */

@@ -21,6 +21,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.text.DataSize;
+import io.spillway.policy.Budget;
 import io.spillway.tiering.TierException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -199,6 +200,14 @@ public final class TargetBudget implements AutoCloseable {
                 (limit.unit() == Unit.CALLS ? "%,d calls".formatted(used.of(limit)) : new DataSize(used.of(limit)))
                         + " of " + limit.written()))
                 .toList();
+    }
+
+    synchronized Map<Budget.Limit, Double> spentBytes(String target, TargetRateLimit pace) {
+        Used used = used(target, pace.zone());
+        return pace.budget().stream().filter(limit -> limit.unit() == Unit.BYTES).distinct().collect(Collectors.toMap(
+                limit -> new Budget.Limit(Budget.Period.valueOf(limit.period().name()), (double) limit.most(),
+                        Optional.empty(), limit.written()),
+                limit -> (double) used.of(limit)));
     }
 
     /** Whether a limit has less left than a full line has in flight. */

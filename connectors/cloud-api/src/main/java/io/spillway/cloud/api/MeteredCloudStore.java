@@ -31,13 +31,15 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
     private final Map<CloudOperation, Meter> meters = new EnumMap<>(CloudOperation.class);
     private final CloudStore unmetered;
     private final boolean probing;
+    private final LongAdder parts;
 
     public MeteredCloudStore(CloudStore store) {
-        this(store, /* probing= */ false);
+        this(store, /* probing= */ false, new LongAdder());
     }
 
-    private MeteredCloudStore(CloudStore store, boolean probing) {
+    private MeteredCloudStore(CloudStore store, boolean probing, LongAdder parts) {
         super(store);
+        this.parts = parts;
         this.unmetered = store;
         this.probing = probing;
         for (CloudOperation operation : CloudOperation.values()) {
@@ -47,14 +49,14 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
 
     /** Counts on where this one has come to, for the same target opened anew. */
     public MeteredCloudStore over(CloudStore store) {
-        MeteredCloudStore next = new MeteredCloudStore(store);
+        MeteredCloudStore next = new MeteredCloudStore(store, /* probing= */ false, parts);
         next.meters.putAll(meters);
         return next;
     }
 
     /** Shares these counts, but omits the failures that a probe provokes: missing keys, unmet conditions and broken sources. */
     public CloudStore forProbe() {
-        MeteredCloudStore view = new MeteredCloudStore(unmetered, /* probing= */ true);
+        MeteredCloudStore view = new MeteredCloudStore(unmetered, /* probing= */ true, parts);
         view.meters.putAll(meters);
         return view;
     }
@@ -65,6 +67,11 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         meters.forEach((operation, meter) -> calls.put(operation,
                 new CloudUsage.Calls(meter.made().sum(), meter.failed().sum(), meter.bytes().sum())));
         return new CloudUsage(calls);
+    }
+
+    /** The requests that multipart uploads have taken besides their calls, with parts of the usual size. */
+    public long parts() {
+        return parts.sum();
     }
 
     private Meter meter(CloudOperation operation) {
@@ -128,6 +135,7 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
         StoredObject stored = this.<StoredObject, IOException>count(CloudOperation.PUT,
                 () -> super.put(key, source, condition, journal));
         meter(CloudOperation.PUT).bytes().add(stored.length());
+        parts.add(stored.length() < MULTIPART_THRESHOLD ? 0 : 1 + Math.ceilDiv(stored.length(), PART_SIZE));
         return stored;
     }
 

@@ -1,5 +1,6 @@
 package io.spillway.tiering.cost.price;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,18 +12,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.policy.bill.RemoteLayout;
 import io.spillway.policy.bill.Terms;
 import io.spillway.policy.bill.Terms.Growth;
 import io.spillway.policy.bill.Terms.Stored;
+import io.spillway.policy.forecast.Conditions;
 import io.spillway.policy.price.PairPrices;
 import io.spillway.policy.price.Place;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.PriceNotice;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.yaml.Problem;
+import io.spillway.tier.engine.EngineSettings;
 import io.spillway.tier.target.Target.PackSize;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.target.LineSpeeds;
 import io.spillway.tiering.target.TargetRequest;
 
 /**
@@ -39,17 +44,22 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
         Optional<Instant> until, Optional<String> prices, double bytesPerSecond) {
     /** How the engine sends objects if it is not told otherwise. */
     public static final RemoteLayout USUAL = layout(TargetRequest.USUAL_PACKS);
+    /** Assumes nothing. */
+    public static final BillRequest PLAIN = new BillRequest(Map.of(), Optional.empty(), 0, new Growth.None(),
+            Optional.empty(), Optional.empty(), 0);
+    /** Of an appliance with default settings. */
+    private static final Conditions.Upkeep USUAL_UPKEEP = EngineSettings.DEFAULT.upkeep(Duration.ofDays(1), 8 << 10);
     /** A misspelt provider would give one for each class of the book. */
     private static final int MOST_WARNINGS = 5;
 
     private static final String AMOUNT = "[0-9]{1,6}([.][0-9]{1,6})?";
 
-    /** How the engine sends objects; all services are sent parts as S3 is. A pack costs a question less than a large object. */
+    /** How the engine sends objects; all services are sent parts as S3 is. */
     static RemoteLayout layout(PackSize packs) {
         RemoteLayout alone = RemoteLayout.single(CloudStore.MULTIPART_THRESHOLD, CloudStore.PART_SIZE);
         return packs.objects() == 1
                 ? alone
-                : new RemoteLayout(packs.bytes(), packs.objects(), alone.partsFrom(), alone.partBytes(), 2);
+                : new RemoteLayout(packs.bytes(), packs.objects(), alone.partsFrom(), alone.partBytes());
     }
 
     public BillRequest staying(Optional<String> price) {
@@ -95,7 +105,15 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
                         Map.Entry::getKey, target -> beside(all, target.getValue()))),
                 readShare, growth, until, layout,
                 bytesPerSecond,
-                warnings(books, all, Stream.concat(tariffs.values().stream(), place.stream()).toList()));
+                warnings(books, all, Stream.concat(tariffs.values().stream(), place.stream()).toList()),
+                new Conditions(Optional.empty(), Map.of(), _ -> link(), Optional.of(USUAL_UPKEEP)));
+    }
+
+    private Conditions.Link link() {
+        return bytesPerSecond > 0
+                ? Conditions.Link.steady(bytesPerSecond, "the given " + new DataSize(Math.round(bytesPerSecond)) + "/s")
+                : Conditions.Link.steady((double) LineSpeeds.ASSUMED.bytes(),
+                        "an assumed " + LineSpeeds.ASSUMED + "/s");
     }
 
     private List<String> warnings(PriceBooks before, PriceBooks all, List<Tariff> used) {

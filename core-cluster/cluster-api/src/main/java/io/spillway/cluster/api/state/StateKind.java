@@ -100,6 +100,8 @@ public enum StateKind {
             settings(NAME, LEADER, "site/", "site.sure"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     HISTORIES("policy runs and missed events",
             tables(NAME, "policy_run", "missed"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    PROMISES("promised and actual figures of policies",
+            settings(NAME, ANY_NODE, "promised/", "actual/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     RECALLS("recall jobs",
             settings(JOB, LEADER, "recall/"), Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     TRANSFERS("imports and exports",

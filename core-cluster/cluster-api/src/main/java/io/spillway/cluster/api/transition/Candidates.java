@@ -15,6 +15,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
@@ -61,6 +62,9 @@ public interface Candidates {
 
     /** What the container holds now, and how far a policy has looked at it. */
     Standing standing(ContainerRef container) throws ObjectStoreException;
+
+    /** Decides whether an expiry deletes a current version or hides it. */
+    Versioning versioning(ContainerRef container) throws ObjectStoreException;
 
     /** The containers that have a lifecycle configuration, by name; answers without a look into their files. */
     List<ContainerEntry> withLifecycle();

@@ -11,6 +11,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
@@ -123,6 +124,11 @@ final class DirectoryCandidates implements Candidates {
     @Override
     public boolean hasObjectLock(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::settings).locking().isPresent();
+    }
+
+    @Override
+    public Versioning versioning(ContainerRef container) throws ObjectStoreException {
+        return router.read(container, ContainerReads::versioning);
     }
 
     @Override

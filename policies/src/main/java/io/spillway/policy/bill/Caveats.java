@@ -1,0 +1,149 @@
+package io.spillway.policy.bill;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.policy.Policy;
+import io.spillway.policy.Rule;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.Window;
+import io.spillway.policy.bill.Prognosis.Caveat;
+import io.spillway.policy.bill.Prognosis.Figure;
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.forecast.Replay;
+import io.spillway.policy.forecast.TrafficLog;
+
+/**
+ * Words what a bill's figures assume or cannot know.
+ *
+ * @param lines those that move or delete something
+ * @param versioningKnown whether it is known of every object whether an expiry leaves an old version
+ */
+record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> lines, boolean versioningKnown) {
+    List<Caveat> found() {
+        return Stream.of(about(Figure.MOVED, moved()), about(Figure.DELETED, deleted()), about(Figure.FINISH, finish()),
+                about(Figure.COST, cost())).flatMap(some -> some).toList();
+    }
+
+    private static Stream<Caveat> about(Figure figure, List<String> texts) {
+        return texts.stream().map(text -> new Caveat(figure, text));
+    }
+
+    private List<String> moved() {
+        List<String> found = reads(rule -> !(rule.then() instanceof Action.Expire));
+        policy.rules().stream().filter(rule -> rule.pressure() != null)
+                .forEach(rule -> found.add(terms.conditions().pressed().isPresent()
+                        ? "rule \"" + rule.name()
+                                + "\" is counted at today's pool level, and acts again whenever the pool is past its mark"
+                        : "rule \"" + rule.name() + "\" is not counted, since the pool's level is unknown"));
+        result.unpriced()
+                .forEach(target -> found.add("nothing moves to target " + target
+                        + ", which has no prices in the currency of "
+                        + budget() + "; write the budget as a size, or enter them with: spillway target prices set"));
+        if (result.backlog().bytes() > 0 && result.unpriced().isEmpty()) {
+            found.add("of what is due now, " + amount(result.backlog(), "object") + " will still wait "
+                    + (terms.until().isPresent() ? "at the end" : "after a year"));
+        }
+        if (transfers().findAny().isPresent() && terms.growth() instanceof Terms.Growth.None) {
+            found.add("future writes and deletions by clients are unknown, and left out");
+        }
+        return found;
+    }
+
+    private List<String> reads(Predicate<Rule> which) {
+        return policy.rules().stream().filter(which).filter(
+                rule -> rule.when().asksFor(Facts.ElapsedFact.IDLE) || rule.when().folderDepths().findAny().isPresent())
+                .map(rule -> "rule \"" + rule.name() + "\" is counted as if nothing were "
+                        + (rule.when().folderDepths().findAny().isPresent() ? "read, added or deleted" : "read")
+                        + " from now on")
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private List<String> deleted() {
+        List<String> found = reads(rule -> rule.then() instanceof Action.Expire);
+        if (result.hidden().objects() > 0) {
+            found.add("in versioned buckets, " + amount(result.hidden(), "object")
+                    + " will only get a delete marker within a year: the bytes stay,"
+                    + " and are still billed"
+                    + (policy.rules().stream()
+                            .anyMatch(rule -> rule.then() instanceof Action.Expire && rule.when().asksForPlace())
+                                    ? ""
+                                    : ". No rule of this policy removes old versions; one with object.noncurrentAge would"));
+        }
+        if (result.locked().objects() > 0) {
+            found.add("object lock delays the deletion of " + amount(result.locked(), "version"));
+        }
+        if (lines.stream().anyMatch(line -> line.action instanceof Action.Expire)) {
+            if (!versioningKnown) {
+                found.add(
+                        "where a bucket has or had versioning, the bytes may stay as old versions; this counts them as gone");
+            }
+            if (policy.brake() < 100) {
+                found.add("this assumes that an operator allows what exceeds " + policy.brake()
+                        + " % of a bucket in a day");
+            }
+        }
+        lines.stream().flatMap(
+                line -> line.action instanceof Action.Expire expire ? expire.requires().stream() : Stream.empty())
+                .distinct()
+                .forEach(site -> found.add("this assumes that site " + site + " has the copies in time"));
+        return found;
+    }
+
+    private List<String> finish() {
+        if (result.finish().isEmpty()) {
+            return result.backlog().bytes() > 0
+                    ? List.of("what is due now never finishes moving under these limits")
+                    : List.of();
+        }
+        List<String> limits = transfers().map(line -> terms.conditions().links().apply(line.target).basis()).distinct()
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (result.budgetBinds()) {
+            limits.addFirst(budget());
+        }
+        if (!policy.window().equals(Window.ALWAYS)) {
+            limits.add("the window " + policy.window());
+        }
+        List<String> found = new ArrayList<>(
+                List.of("this assumes a run now, and no other traffic. It follows " + String.join("; ", limits)));
+        transfers().flatMap(line -> line.fetched.keySet().stream()).distinct()
+                .filter(from -> Optional.ofNullable(terms.targets().get(from))
+                        .filter(prices -> !prices.restores().isEmpty()).isPresent())
+                .forEach(from -> found.add("restores from the archive class of target " + from + " add hours"));
+        return found;
+    }
+
+    private List<String> cost() {
+        List<String> found = new ArrayList<>();
+        if (transfers().findAny().isPresent()) {
+            found.add((terms.readShare() == 0 ? "reads by clients and savings" : "savings")
+                    + " from compression are unknown, and left out");
+        }
+        if (result.merged() && result.traffic().targets().stream()
+                .anyMatch(target -> result.traffic().sum(target, 0, Integer.MAX_VALUE, TrafficLog.Purpose.COMPACTION)
+                        .uploads() > 0)) {
+            found.add("compaction costs less if objects with neighbouring keys leave together");
+        }
+        return found;
+    }
+
+    private Stream<Line> transfers() {
+        return lines.stream().filter(line -> !(line.action instanceof Action.Expire));
+    }
+
+    private String budget() {
+        return policy.budget().limits().stream().map(Object::toString)
+                .collect(Collectors.joining(" and ", "the budget of ", ""));
+    }
+
+    private static String amount(Replay.Amount amount, String noun) {
+        long count = Math.round(amount.objects());
+        return String.format(Locale.ROOT, "%,d %s%s (%s)", count, noun, count == 1 ? "" : "s",
+                ProtectionCost.size(Math.round(amount.bytes())));
+    }
+}

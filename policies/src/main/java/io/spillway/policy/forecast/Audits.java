@@ -1,0 +1,67 @@
+package io.spillway.policy.forecast;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.spillway.policy.forecast.TrafficLog.Purpose;
+
+/** The health checks, listings and audits of one target in a replay. */
+record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs packs, Destination target) {
+    static final int PAGE = 1000;
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final double MOST_LISTINGS_A_DAY = 144;
+    /** What an audit reserves for a listing besides its pages, and for verifying a pack. */
+    private static final int LISTING = 5;
+    private static final int VERIFICATION = 3;
+    private static final double SAMPLE = 256 << 10;
+
+    void start() {
+        day();
+        agenda.every(DAY, _ -> day());
+        agenda.every(settings.auditEvery(), this::audit);
+    }
+
+    private void day() {
+        double pages = pages();
+        double listings = Math.min(listingsADay(pages), settings.auditRequests() / days() / (LISTING + pages));
+        log.add(target.name(), Purpose.AUDITS, agenda.now(),
+                Traffic.asking(2 + pages, 1 + Traffic.INSPECTION).times(listings)
+                        .plus(Traffic.asking(0, (double) DAY.toSeconds() / settings.watchEvery().toSeconds())));
+    }
+
+    private double pages() {
+        return Math.floor(packs.in(target.name()).mapToDouble(pack -> pack.count).sum() / PAGE);
+    }
+
+    private double days() {
+        return (double) settings.auditEvery().toMillis() / DAY.toMillis();
+    }
+
+    /** Listings take a quarter of the budget, and come at least daily. */
+    private double listingsADay(double pages) {
+        return Math.clamp(settings.auditRequests() / 4.0 / (LISTING + pages) / days(), 1, MOST_LISTINGS_A_DAY);
+    }
+
+    /** Reads whole packs as far as the budget goes, and samples the others and those of the last day. Archives are not read. */
+    private void audit(double times) {
+        List<Packs.Pack> all = packs.in(target.name()).toList();
+        double pages = pages();
+        double left = settings.auditRequests()
+                - Math.min(listingsADay(pages) * days() * (LISTING + pages), settings.auditRequests() / 2.0);
+        double verified = Math.min(1, left / VERIFICATION / all.stream().mapToDouble(pack -> pack.count).sum());
+        double affordable = Math.min(1,
+                settings.auditBytes() / (verified * all.stream().mapToDouble(pack -> pack.bytes).sum()));
+        Traffic sum = Traffic.NONE;
+        for (Packs.Pack pack : all) {
+            double whole = pack.stored.plus(DAY).isAfter(agenda.now()) ? 0 : affordable;
+            sum = sum.plus(target.isArchive()
+                    ? Traffic.reading(pack.count, 0)
+                    : Traffic.reading(pack.count * (2 + whole),
+                            whole * pack.bytes
+                                    + (1 - whole) * pack.count * Math.min(SAMPLE, pack.bytes / pack.versions)));
+        }
+        log.add(target.name(), Purpose.AUDITS, agenda.now(),
+                Traffic.reading(sum.reads() * verified,
+                        Math.min((double) settings.auditBytes(), sum.egress() * verified)).times(times));
+    }
+}

@@ -1,0 +1,174 @@
+package io.spillway.policy.forecast;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+import io.spillway.policy.forecast.TrafficLog.Purpose;
+
+/** The metadata backups of a replay: before each release, before garbage is removed, and on schedule. */
+final class Backups {
+    /** Measured: the settings of a small appliance, an empty bucket's file, and the rows of a version with a short key. */
+    private static final double SETTINGS = 123_000;
+    private static final double EMPTY = 300_000;
+    private static final double ROW = 500;
+    /** A larger file gets increments, and a full backup every {@link #CHAIN}. */
+    private static final double INCREMENTAL = 1 << 20;
+    private static final Duration CHAIN = Duration.ofDays(30);
+    /** The collector renews a backup that is this old. */
+    private static final Duration RENEWAL = Duration.ofDays(1);
+    private static final Duration ROUND = Duration.ofMinutes(1);
+    private static final int KEPT = 7;
+
+    private final Agenda agenda;
+    private final TrafficLog log;
+    private final Map<String, Bucket> buckets;
+    private final Map<String, Folder> settings = new HashMap<>();
+    /** The target to which each change is backed up at once. */
+    private final Optional<String> protecting;
+    private final Set<String> owed = new HashSet<>();
+
+    /** A bucket's metadata file. */
+    static final class Bucket {
+        private final Map<String, Folder> folders = new TreeMap<>();
+        private double bytes;
+        /** Counts the versions that have changed. */
+        private double changes;
+        private boolean roundDue;
+
+        void add(double versions, double inline) {
+            bytes += versions * ROW + inline;
+        }
+
+        void join(Bucket other) {
+            bytes += other.bytes;
+        }
+    }
+
+    /** The backups of one file in one target. */
+    private static final class Folder {
+        private final Deque<Copy> copies = new ArrayDeque<>();
+        private Instant made = Instant.MIN;
+        private double changes = -1;
+    }
+
+    private record Copy(Instant made, double bytes) {}
+
+    Backups(Agenda agenda, TrafficLog log, Map<String, Bucket> buckets, Optional<String> protecting) {
+        this.protecting = protecting;
+        this.agenda = agenda;
+        this.log = log;
+        this.buckets = buckets;
+    }
+
+    /** @param inline by how many bytes the data in the bucket's file grows */
+    void changed(String name, double versions, double inline) {
+        Bucket bucket = bucket(name);
+        bucket.changes += versions;
+        bucket.bytes = Math.max(0, bucket.bytes + inline);
+        if (protecting.isPresent() && !bucket.roundDue) {
+            bucket.roundDue = true;
+            agenda.after(ROUND, () -> round(bucket, protecting.get()));
+        }
+    }
+
+    private void round(Bucket bucket, String target) {
+        bucket.roundDue = false;
+        if (folder(bucket, target).changes != bucket.changes) {
+            send(bucket, target);
+        }
+    }
+
+    void scheduled(String target, double times) {
+        log.add(target, Purpose.BACKUPS, agenda.now(),
+                Traffic.asking(2 + Math.floorDiv(buckets.size() * KEPT, Audits.PAGE), 0).times(times));
+        buckets.values().stream().filter(bucket -> folder(bucket, target).changes != bucket.changes)
+                .forEach(bucket -> send(bucket, target));
+        sendSettings(target, times);
+    }
+
+    /** Makes sure that the target has a backup with what was committed then. */
+    void cover(String name, String target, Instant committed) {
+        for (String member : Destination.members(target)) {
+            Instant made = folder(bucket(name), member).made;
+            if (made.equals(agenda.now())) {
+                continue;
+            }
+            log.add(member, Purpose.BACKUPS, agenda.now(),
+                    made.isAfter(committed) ? Traffic.asking(1, 2) : Traffic.asking(0, 1));
+            if (!made.isAfter(committed)) {
+                send(bucket(name), member);
+                if (owed.add(member)) {
+                    agenda.after(Duration.ZERO, () -> {
+                        owed.remove(member);
+                        sendSettings(member, 1);
+                    });
+                }
+            }
+        }
+    }
+
+    /** Removes garbage once no target's newest backup points to it. */
+    void whenForgotten(String name, Instant due, Runnable removal) {
+        Bucket bucket = bucket(name);
+        bucket.folders.forEach((target, folder) -> {
+            if (!folder.made.plus(RENEWAL).isAfter(agenda.now())) {
+                send(bucket, target);
+            }
+        });
+        bucket.folders.values().stream().map(folder -> folder.made).filter(due::isAfter).min(Comparator.naturalOrder())
+                .ifPresentOrElse(oldest -> agenda.at(oldest.plus(RENEWAL), () -> whenForgotten(name, due, removal)),
+                        removal);
+    }
+
+    private void send(Bucket bucket, String target) {
+        Folder folder = folder(bucket, target);
+        if (EMPTY + bucket.bytes < INCREMENTAL) {
+            store(folder, target, EMPTY + bucket.bytes, KEPT, 1);
+        } else if (folder.copies.isEmpty() || folder.copies.getLast().made.plus(CHAIN).isBefore(agenda.now())) {
+            store(folder, target, EMPTY + bucket.bytes, 2, 1);
+        } else {
+            log.add(target, Purpose.BACKUPS, agenda.now(), Traffic
+                    .uploading(1, 0, Math.min(bucket.bytes, (bucket.changes - folder.changes) * ROW))
+                    .plus(Traffic.asking(2, 2)));
+        }
+        folder.made = agenda.now();
+        folder.changes = bucket.changes;
+    }
+
+    private void sendSettings(String target, double times) {
+        store(settings.computeIfAbsent(target, _ -> new Folder()), target, SETTINGS, KEPT, times);
+    }
+
+    /** Lists the folder, reads the owner's marker, uploads and verifies. Pruning reads the marker again. */
+    private void store(Folder folder, String target, double bytes, int kept, double times) {
+        Instant now = agenda.now();
+        int listings = folder.copies.isEmpty() ? 2 : 1;
+        folder.copies.add(new Copy(now, bytes));
+        double pruned = 0;
+        while (folder.copies.size() > kept
+                || folder.copies.stream().filter(copy -> copy.made.plus(CHAIN).isBefore(now)).count() > 1) {
+            pruned += folder.copies.remove().bytes;
+        }
+        log.add(target, Purpose.BACKUPS, now,
+                Traffic.uploading(1, 0, bytes).plus(Traffic.asking(listings, pruned > 0 ? 3 : 2)).times(times));
+        log.store(target, Purpose.BACKUPS, now, bytes - pruned);
+    }
+
+    private Bucket bucket(String name) {
+        return Objects.requireNonNull(buckets.get(name));
+    }
+
+    private static Folder folder(Bucket bucket, String target) {
+        return bucket.folders.computeIfAbsent(target, _ -> new Folder());
+    }
+}

@@ -1,0 +1,90 @@
+package io.spillway.policy.forecast;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+import io.spillway.policy.Budget;
+import io.spillway.policy.Budget.Limit;
+import io.spillway.policy.price.Money;
+
+/** The use of a budget as time passes in a plan or a replay. For one thread. */
+public final class BudgetUse {
+    private final Budget budget;
+    private final List<Period> periods;
+
+    private static final class Period {
+        private final Limit limit;
+        private double used;
+        private Instant ends;
+
+        Period(Limit limit, double used, Instant ends) {
+            this.limit = limit;
+            this.used = used;
+            this.ends = ends;
+        }
+    }
+
+    /** So many objects may go, and the others should ask again then. {@link Instant#MAX} means that the target has no price. */
+    public record Grant(double count, Instant retry) {}
+
+    public BudgetUse(Budget budget, Map<Limit, Double> spent, Instant from) {
+        this.budget = budget;
+        this.periods = budget.limits().stream()
+                .map(limit -> new Period(limit, spent.getOrDefault(limit, 0.0), budget.next(limit, from))).toList();
+    }
+
+    /**
+     * Takes as many objects of a size as fit.
+     *
+     * @param needed whether they go in any case, as those of a capacity rule do
+     */
+    public Grant take(Destination to, long size, double count, boolean needed, Instant now) {
+        turn(now);
+        double[] each = new double[periods.size()];
+        Grant grant = new Grant(count, now);
+        for (int i = 0; i < each.length; i++) {
+            Period period = periods.get(i);
+            Money charge = charge(period.limit, to, size);
+            if (!charge.complete() && !needed) {
+                return new Grant(0, Instant.MAX);
+            }
+            each[i] = charge.complete() ? charge.amount() : 0;
+            double fitting = period.limit.fitting(period.used, each[i]);
+            if (!needed && fitting < grant.count) {
+                grant = new Grant(fitting, period.ends);
+            }
+        }
+        for (int i = 0; i < each.length; i++) {
+            periods.get(i).used += each[i] * grant.count;
+        }
+        return grant;
+    }
+
+    private static Money charge(Limit limit, Destination to, long size) {
+        if (limit.currency().isEmpty()) {
+            return Money.of((double) size);
+        }
+        return to.tariff().map(tariff -> tariff.book().currency()).equals(limit.currency())
+                ? to.charge().apply(size)
+                : Money.UNKNOWN;
+    }
+
+    /** Takes up to so many bytes of a target's budget, and returns how many it had. */
+    double takeBytes(double wanted, Instant now) {
+        turn(now);
+        double bytes = Math.max(0,
+                periods.stream().mapToDouble(period -> period.limit.most() - period.used).reduce(wanted, Math::min));
+        periods.forEach(period -> period.used += bytes);
+        return bytes;
+    }
+
+    private void turn(Instant now) {
+        for (Period period : periods) {
+            if (!now.isBefore(period.ends)) {
+                period.used = 0;
+                period.ends = budget.next(period.limit, now);
+            }
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.spillway.policy.forecast;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/** Versions that a replay treats as one, with their state in it. They count as if each had their mean size. */
+public final class Cohort {
+    /** Stands where others have a target's name. */
+    public static final String HERE = "";
+
+    final Traits traits;
+    final Instant created;
+    /** Runs go through cohorts in this order. */
+    long order;
+    double count;
+    double bytes;
+    double parts;
+
+    /** {@link #HERE}, or the target that the versions were moved to. */
+    String place;
+    /** Their bytes in a target, also as a protecting copy. */
+    Optional<Packs.Share> share = Optional.empty();
+    Optional<Replay.Stay> stay = Optional.empty();
+    Optional<Replay.Stay> copy = Optional.empty();
+    /** The first tick at which they may move out or expire. */
+    int stays;
+    /** The run that looks at them next. */
+    int wake;
+    boolean moving;
+    /** When a rule last hid or deleted them. */
+    Instant expired = Instant.MIN;
+    boolean hidden;
+    boolean deleted;
+    /** Whether the first run wanted to move them, and they have not arrived. */
+    boolean backlog;
+
+    /** What versions must have in common to be merged. {@code stays} and {@code busy} are ticks. */
+    record Traits(String bucket, Timeline timeline, String target, boolean copy, int stays, int busy, int sizeClass,
+            int ageClass, boolean expected) {}
+
+    Cohort(Traits traits, Instant created, long order, double count, double bytes, double parts) {
+        this.traits = traits;
+        this.created = created;
+        this.order = order;
+        this.count = count;
+        this.bytes = bytes;
+        this.parts = parts;
+        this.place = origin();
+        this.stays = traits.stays;
+    }
+
+    public double count() {
+        return count;
+    }
+
+    public double bytes() {
+        return bytes;
+    }
+
+    /** The requests of multipart uploads, besides those that complete them. */
+    public double parts() {
+        return parts;
+    }
+
+    public long size() {
+        return Math.round(bytes / count);
+    }
+
+    /** Where they were when the forecast began. */
+    public String origin() {
+        return traits.copy ? HERE : traits.target;
+    }
+
+    /** Whether they are not written yet. */
+    public boolean expected() {
+        return traits.expected;
+    }
+
+    Cohort absorb(Cohort other) {
+        order = Math.min(order, other.order);
+        count += other.count;
+        bytes += other.bytes;
+        parts += other.parts;
+        return this;
+    }
+
+    /** Keeps so many versions, and returns the others. */
+    Cohort split(double kept) {
+        double part = 1 - kept / count;
+        Cohort rest = new Cohort(traits, created, order, count - kept, bytes * part, parts * part);
+        count = kept;
+        bytes -= rest.bytes;
+        parts -= rest.parts;
+        rest.place = place;
+        rest.share = share;
+        rest.stay = stay;
+        rest.copy = copy;
+        rest.stays = stays;
+        rest.hidden = hidden;
+        rest.backlog = backlog;
+        return rest;
+    }
+}

@@ -1,0 +1,125 @@
+package io.spillway.policy.forecast;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import io.spillway.policy.Policy;
+import io.spillway.policy.due.Outlooks;
+import io.spillway.policy.due.Outlooks.Alike;
+import io.spillway.policy.forecast.Cohort.Traits;
+
+/**
+ * Collects the versions for a replay in bounded memory. At first each is a cohort of its own, so the replay is exact. Past the
+ * bound, versions with the same traits are merged, and then those with similar ones: sums stay exact, and dates get coarser. For one
+ * thread.
+ */
+public final class Cohorts {
+    /** About 4 MB, and a second for a year of runs under a daily budget. */
+    private static final int MOST = 10_000;
+    /** From this grain on, buckets and ages no longer keep versions apart. */
+    private static final int ACROSS_BUCKETS = 4;
+
+    private final Ticks ticks;
+    private final Timelines timelines;
+    private final long[] sizes;
+    private final long inlineBytes;
+    private final boolean protects;
+    private final List<Cohort> single = new ArrayList<>();
+    private final Map<Traits, Cohort> merged = new LinkedHashMap<>();
+    private final Map<String, Backups.Bucket> buckets = new HashMap<>();
+    /** So many ticks count as one when versions are merged; 0 while none are. */
+    private int grain;
+    private long order;
+
+    /** @param sizes from which versions are packed or priced in another way */
+    public Cohorts(Policy policy, Conditions conditions, Ticks ticks, LongStream sizes) {
+        this.ticks = ticks;
+        this.timelines = new Timelines(policy, conditions, ticks);
+        this.inlineBytes = conditions.upkeep().map(Conditions.Upkeep::inlineBytes).orElse(0L);
+        this.sizes = LongStream.concat(sizes, LongStream.of(1, inlineBytes + 1)).distinct().sorted().toArray();
+        this.protects = policy.protect().target().isPresent();
+    }
+
+    /** The next versions are of this part of a run's walk. Only several threads need to say so. */
+    public void beginPart(int number) {
+        order = (long) number << Integer.SIZE;
+    }
+
+    /** The next versions are the noncurrent ones behind this one, or behind a delete marker. */
+    public void beginKey(Optional<Version> current, Outlooks outlooks) {
+        timelines.beginKey(
+                current.map(version -> timelines.of(version, outlooks.of(version.facts()), /* expected= */ false)));
+    }
+
+    public int sizeClass(long size) {
+        int found = Arrays.binarySearch(sizes, size);
+        return found < 0 ? -found - 1 : found + 1;
+    }
+
+    /** Adds so many versions like this one, with their bytes and the parts of their uploads. */
+    public void add(Version version, Alike alike, double count, double bytes, double parts, boolean expected) {
+        String bucket = Objects.requireNonNullElse(version.facts().container(), "");
+        Backups.Bucket file = buckets.computeIfAbsent(bucket, _ -> new Backups.Bucket());
+        if (!expected) {
+            file.add(count, version.target().isEmpty() && version.size() <= inlineBytes ? bytes : 0);
+        }
+        Timeline timeline = timelines.of(version, alike, expected);
+        if (!timeline.isIdle() || protects || version.target().isPresent()) {
+            add(new Cohort(new Traits(bucket, timeline, version.target().orElse(Cohort.HERE), version.copy(),
+                    ticks.from(version.stays()), ticks.from(version.busy()), sizeClass(version.size()),
+                    Packs.ageClass(version.created(), ticks.at(0)), expected), version.created(), order++, count, bytes,
+                    parts));
+        }
+    }
+
+    private void add(Cohort cohort) {
+        if (grain == 0) {
+            single.add(cohort);
+        } else {
+            merge(cohort);
+        }
+        while (single.size() + merged.size() > MOST && grain < Math.max(ACROSS_BUCKETS, ticks.count())) {
+            List<Cohort> all = all();
+            single.clear();
+            merged.clear();
+            grain = Math.max(1, 2 * grain);
+            all.forEach(this::merge);
+        }
+    }
+
+    private void merge(Cohort cohort) {
+        Traits own = cohort.traits;
+        boolean apart = grain < ACROSS_BUCKETS;
+        merged.merge(new Traits(apart ? own.bucket() : "", own.timeline().coarse(grain), own.target(), own.copy(),
+                Math.ceilDiv(own.stays(), grain), Math.ceilDiv(own.busy(), grain), own.sizeClass(),
+                apart ? own.ageClass() : 0,
+                own.expected()), cohort, Cohort::absorb);
+    }
+
+    public void join(Cohorts other) {
+        other.all().forEach(this::add);
+        other.buckets.forEach((name, file) -> buckets.computeIfAbsent(name, _ -> new Backups.Bucket()).join(file));
+    }
+
+    List<Cohort> all() {
+        return Stream.concat(single.stream(), merged.values().stream())
+                .sorted(Comparator.comparingLong(cohort -> cohort.order)).toList();
+    }
+
+    Map<String, Backups.Bucket> buckets() {
+        return buckets;
+    }
+
+    Ticks ticks() {
+        return ticks;
+    }
+}

@@ -1,0 +1,297 @@
+package io.spillway.policy.forecast;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+import io.spillway.policy.forecast.Conditions.Upkeep;
+import io.spillway.policy.forecast.TrafficLog.Purpose;
+
+/** The packs of a replay: how versions are packed, read, and removed or rewritten when they have died. */
+final class Packs {
+    /** About what a pack stores besides each version's data. */
+    private static final double ENTRY = 180;
+    /** Versions that are closer together are fetched with one request. */
+    private static final double GAP = 64 << 10;
+    /** A large object is fetched in ranges of this size. */
+    private static final double RANGE = 4 << 20;
+    private static final long MONTH = Duration.ofDays(30).toSeconds();
+    /** Sums of fractions do not return to exactly zero. */
+    private static final double NOTHING = 1e-9;
+
+    private final Agenda agenda;
+    private final TrafficLog log;
+    private final Backups backups;
+    private final Conditions conditions;
+    private final Function<String, Destination> destinations;
+    private final Map<String, Set<Pack>> live = new HashMap<>();
+
+    /** One pack, or several over which the same cohorts are spread evenly. */
+    static final class Pack {
+        final Instant stored;
+        double count;
+        double versions;
+        double bytes;
+        private final Destination target;
+        private final String bucket;
+        private final Purpose purpose;
+        private boolean shared;
+        /** Bytes that versions point to; {@code kept} adds those in their grace period. */
+        private double referenced;
+        private double kept;
+        /** When its dead bytes have to go. */
+        private Optional<Instant> due = Optional.empty();
+        private Optional<Pack> successor = Optional.empty();
+
+        Pack(Destination target, String bucket, Instant stored, Purpose purpose) {
+            this.target = target;
+            this.bucket = bucket;
+            this.stored = stored;
+            this.purpose = purpose;
+        }
+
+        private boolean isNeeded() {
+            return referenced > NOTHING * bytes;
+        }
+    }
+
+    /** Where a cohort was put. */
+    record Share(Pack first, double offset) {
+        Pack pack() {
+            Pack pack = first;
+            while (pack.successor.isPresent()) {
+                pack = pack.successor.get();
+            }
+            return pack;
+        }
+
+        String target() {
+            return first.target.name();
+        }
+    }
+
+    /** Cohorts that travel together. */
+    static final class Load {
+        final List<Cohort> cohorts = new ArrayList<>();
+        private final Destination to;
+        private double versions;
+        private double bytes;
+        private double fill;
+
+        Load(Destination to) {
+            this.to = to;
+        }
+
+        private Load add(Cohort cohort) {
+            cohorts.add(cohort);
+            versions += cohort.count;
+            bytes += cohort.bytes;
+            fill += cohort.count / Math.clamp(to.packBytes() / Math.max(1, cohort.size()), 1, to.packObjects());
+            return this;
+        }
+
+        private boolean takes(double moreVersions, double moreBytes) {
+            return versions + moreVersions <= to.packObjects() && bytes + moreBytes <= to.packBytes();
+        }
+
+        double packs() {
+            return Math.min(versions, takes(0, 0) ? 1 : Math.ceil(fill));
+        }
+
+        double packsOf(Cohort cohort) {
+            return packs() * cohort.bytes / bytes;
+        }
+    }
+
+    Packs(Agenda agenda, TrafficLog log, Backups backups, Conditions conditions,
+            Function<String, Destination> destinations) {
+        this.agenda = agenda;
+        this.log = log;
+        this.backups = backups;
+        this.conditions = conditions;
+        this.destinations = destinations;
+    }
+
+    /** 0 in the first month, 1 in the second, then one for 2 months, for 4 and so on. */
+    static int ageClass(Instant created, Instant now) {
+        return Long.SIZE
+                - Long.numberOfLeadingZeros(Math.max(0, (now.getEpochSecond() - created.getEpochSecond()) / MONTH));
+    }
+
+    /** Fills packs in order, each with one class of age, and joins what is left. */
+    static List<Load> loads(List<Cohort> cohorts, Destination to, ToIntFunction<Cohort> age) {
+        List<Load> loads = new ArrayList<>();
+        Map<Integer, Load> open = new TreeMap<>();
+        for (Cohort cohort : cohorts) {
+            if (cohort.size() >= to.packBytes()) {
+                loads.add(new Load(to).add(cohort));
+                continue;
+            }
+            Load load = open.computeIfAbsent(age.applyAsInt(cohort), _ -> new Load(to));
+            if (cohort.count <= 1 && load.takes(0, 0) && !load.takes(cohort.count, cohort.bytes)) {
+                loads.add(load);
+                open.put(age.applyAsInt(cohort), new Load(to).add(cohort));
+            } else {
+                load.add(cohort);
+            }
+        }
+        int full = loads.size();
+        for (Load rest : open.values()) {
+            if (loads.size() > full && loads.getLast().takes(rest.versions, rest.bytes)) {
+                rest.cohorts.forEach(loads.getLast()::add);
+            } else {
+                loads.add(rest);
+            }
+        }
+        return loads;
+    }
+
+    Stream<Pack> in(String target) {
+        return live.getOrDefault(target, Set.of()).stream().filter(Pack::isNeeded);
+    }
+
+    /** Takes a load as being in its target, past the minimum duration. */
+    void existing(Load load) {
+        place(load, Instant.EPOCH, Purpose.EXISTING);
+    }
+
+    /** Uploads a load, and points its cohorts there. An object that travels alone is verified at once. */
+    void upload(Load load) {
+        Pack pack = place(load, agenda.now(), Purpose.MOVES);
+        log.add(load.to.name(), Purpose.MOVES, agenda.now(),
+                Traffic.uploading(pack.count, load.cohorts.stream().mapToDouble(Cohort::parts).sum(), pack.bytes));
+        log.add(load.to.name(), Purpose.AUDITS, agenda.now(), Traffic.reading(pack.shared ? 0 : pack.count, 0));
+        log.store(load.to.name(), Purpose.MOVES, agenda.now(), pack.bytes);
+    }
+
+    private Pack place(Load load, Instant stored, Purpose purpose) {
+        Pack pack = new Pack(load.to, load.cohorts.getFirst().traits.bucket(), stored, purpose);
+        for (Cohort cohort : load.cohorts) {
+            cohort.share = Optional.of(new Share(pack, pack.bytes));
+            pack.bytes += stored(cohort);
+        }
+        pack.count = load.packs();
+        pack.versions = load.versions;
+        pack.shared = pack.versions > pack.count;
+        register(pack);
+        return pack;
+    }
+
+    private void register(Pack pack) {
+        pack.referenced = pack.bytes;
+        pack.kept = pack.bytes;
+        Destination.members(pack.target.name())
+                .forEach(member -> live.computeIfAbsent(member, _ -> new LinkedHashSet<>()).add(pack));
+    }
+
+    private static double stored(Cohort cohort) {
+        return cohort.bytes + cohort.count * ENTRY;
+    }
+
+    /** Fetches a load from where it is, and returns the requests. */
+    double download(Load load) {
+        Map<Pack, Double> reached = new HashMap<>();
+        double all = 0;
+        for (Cohort cohort : load.cohorts) {
+            Share share = cohort.share.orElseThrow();
+            Pack pack = share.pack();
+            double gap = share.offset - reached.getOrDefault(pack, Double.NEGATIVE_INFINITY);
+            boolean beside = gap >= 0 && gap < GAP;
+            double requests = pack.shared
+                    ? (pack.count > 1 ? pack.count * stored(cohort) / pack.bytes : beside ? 0 : 1)
+                    : cohort.count * Math.ceil(cohort.size() / RANGE);
+            log.add(source(pack), Purpose.MOVES, agenda.now(),
+                    Traffic.reading(requests, cohort.bytes + (beside ? gap : 0)));
+            reached.put(pack, share.offset + stored(cohort));
+            all += requests;
+        }
+        return all;
+    }
+
+    /** Of a pair, one target is read. */
+    private String source(Pack pack) {
+        return Destination.members(pack.target.name()).stream()
+                .min(Comparator.comparing(member -> destinations.apply(member).isArchive())).orElseThrow();
+    }
+
+    /** The cohort no longer points to this share, which becomes garbage. */
+    void drop(Cohort cohort, Share share) {
+        drop(share.pack(), stored(cohort));
+    }
+
+    private void drop(Pack pack, double bytes) {
+        pack.referenced -= bytes;
+        agenda.after(conditions.delay(Upkeep::garbageGrace),
+                () -> backups.whenForgotten(pack.bucket, agenda.now(), () -> {
+                    pack.kept -= bytes;
+                    if (!pack.shared) {
+                        remove(pack, bytes / pack.bytes);
+                    } else if (pack.kept <= NOTHING * pack.bytes) {
+                        remove(pack, 1);
+                    } else if (conditions.upkeep().isPresent()) {
+                        // After the others that die at this instant.
+                        agenda.after(Duration.ZERO, () -> wear(pack));
+                    }
+                }));
+    }
+
+    private void remove(Pack pack, double part) {
+        Instant now = agenda.now();
+        double bytes = pack.bytes * part;
+        log.add(pack.target.name(), Purpose.COMPACTION, now, Traffic.asking(0, pack.count * part));
+        log.store(pack.target.name(), pack.purpose, now, -bytes);
+        for (String member : Destination.members(pack.target.name())) {
+            Instant paid = pack.stored.plus(Duration
+                    .ofDays(destinations.apply(member).tariff().map(prices -> prices.least().days()).orElse(0)));
+            if (paid.isAfter(now)) {
+                log.store(member, Purpose.MINIMUM, now, bytes);
+                log.store(member, Purpose.MINIMUM, paid, -bytes);
+            }
+        }
+    }
+
+    private void wear(Pack pack) {
+        Instant now = agenda.now();
+        if (pack.due.isEmpty()) {
+            pack.due = Optional.of(now.plus(conditions.delay(Upkeep::dead)));
+            agenda.at(pack.due.get(), () -> rewrite(pack));
+        }
+        double alive = pack.referenced / pack.bytes;
+        if (alive < 0.5 && !pack.target.isArchive() && pack.target.tariff().filter(prices -> prices.rewritePays(
+                Math.round(pack.bytes / pack.count), alive, Duration.between(pack.stored, now),
+                Duration.between(now, pack.due.orElseThrow()), conditions.delay(Upkeep::garbageGrace))).isPresent()) {
+            rewrite(pack);
+        }
+    }
+
+    private void rewrite(Pack old) {
+        if (!old.isNeeded()) {
+            return;
+        }
+        Instant now = agenda.now();
+        Pack pack = new Pack(old.target, old.bucket, now, old.purpose);
+        pack.bytes = old.referenced;
+        pack.versions = old.versions * old.referenced / old.bytes;
+        pack.count = Math.min(old.count, Math.ceil(pack.versions));
+        pack.shared = true;
+        register(pack);
+        old.successor = Optional.of(pack);
+        log.add(source(old), Purpose.COMPACTION, now, Traffic.reading(pack.count, old.bytes * pack.count / old.count));
+        log.add(old.target.name(), Purpose.COMPACTION, now,
+                Traffic.uploading(pack.count, 0, pack.bytes).plus(Traffic.asking(0, pack.count)));
+        log.store(old.target.name(), old.purpose, now, pack.bytes);
+        backups.changed(old.bucket, pack.versions, 0);
+        drop(old, old.referenced);
+    }
+}

@@ -1,0 +1,241 @@
+package io.spillway.policy.forecast;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.policy.Policy;
+import io.spillway.policy.Rule;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.forecast.Timeline.Kind;
+
+/** Plays a policy's runs over cohorts, in the order of time, and decides as the engine's runs do. For one use. */
+public final class Replay {
+    private final Policy policy;
+    private final Conditions conditions;
+    private final Function<String, Destination> destinations;
+    private final Observer observer;
+    private final Ticks ticks;
+    private final Agenda agenda;
+    private final TrafficLog log;
+    private final Backups backups;
+    private final Packs packs;
+    private final Transfers transfers;
+    private final BudgetUse budget;
+    private final List<Cohort> cohorts;
+    /** By run. An entry whose cohort has got another run since is stale. */
+    private final Map<Integer, List<Cohort>> due = new HashMap<>();
+    private final Set<String> unpriced = new TreeSet<>();
+    private boolean budgetBinds;
+    private int tick = -1;
+
+    /** Hears what happens, in the order of time. A cohort's amounts are valid during the call only. */
+    public interface Observer {
+        Stay arrived(Cohort cohort, Move move);
+
+        /** @param place where the versions are */
+        void expired(Cohort cohort, Rule rule, String place, Instant at);
+    }
+
+    /**
+     * A move, a recall or a protecting copy.
+     *
+     * @param rule empty for a protecting copy
+     * @param target that the bytes go to, or that a recall reads
+     * @param packs the cohort's share of those that were uploaded; 0 if its protecting copy was there
+     * @param reads the requests that fetched it from a target
+     */
+    public record Move(Optional<Rule> rule, String from, String target, Instant planned, Instant at, double packs,
+            double reads) {}
+
+    /** The time after a move. */
+    public interface Stay {
+        /** These of the versions that moved have left. */
+        void ends(Cohort cohort, Instant at);
+    }
+
+    public record Amount(double objects, double bytes) {}
+
+    /**
+     * @param finish when all that the first run wants to move has arrived; empty if that is nothing, or it never does
+     * @param backlog of that, what has not arrived at the end; the finish is extrapolated then
+     * @param unpriced targets that a monetary budget blocks
+     * @param hidden versions that got a delete marker, and are still stored at the end
+     * @param locked versions whose deletion waits for object lock
+     * @param merged whether some cohorts stand for many versions
+     */
+    public record Result(TrafficLog traffic, Optional<Instant> finish, Amount backlog, boolean budgetBinds,
+            Set<String> unpriced, Amount hidden, Amount locked, boolean merged) {}
+
+    public Replay(Policy policy, Conditions conditions, Cohorts all, Function<String, Destination> targets,
+            Observer observer) {
+        Map<String, Destination> known = new HashMap<>();
+        this.policy = policy;
+        this.conditions = conditions;
+        this.destinations = name -> known.computeIfAbsent(name, targets);
+        this.observer = observer;
+        this.ticks = all.ticks();
+        this.cohorts = new ArrayList<>(all.all());
+        this.agenda = new Agenda(ticks.at(0), ticks.end());
+        this.log = new TrafficLog(ticks.at(0), ticks.end());
+        this.backups = new Backups(agenda, log, all.buckets(), policy.protect().target());
+        this.packs = new Packs(agenda, log, backups, conditions, destinations);
+        this.budget = new BudgetUse(policy.budget(), conditions.spent(), ticks.at(0));
+        this.transfers = new Transfers(policy, conditions, ticks, agenda, log, packs, backups, observer,
+                cohort -> wake(cohort, 0));
+    }
+
+    public Result play() {
+        cohorts.stream().filter(cohort -> !cohort.traits.target().equals(Cohort.HERE))
+                .collect(Collectors.groupingBy(cohort -> List.of(cohort.traits.target(), cohort.traits.bucket())))
+                .forEach((where, there) -> Packs
+                        .loads(there, destinations.apply(where.getFirst()), cohort -> cohort.traits.ageClass())
+                        .forEach(packs::existing));
+        for (int run = 0; run < ticks.count(); run = ticks.run(run + 1)) {
+            int number = run;
+            agenda.at(ticks.at(run), () -> run(number));
+        }
+        cohorts.forEach(cohort -> wake(cohort, cohort.traits.timeline().steps().getFirst().tick()));
+        Stream<String> holding = cohorts.stream().flatMap(cohort -> cohort.share.stream())
+                .flatMap(share -> Destination.members(share.target()).stream());
+        conditions.upkeep().ifPresent(upkeep -> Stream.concat(policy.targets(), holding).distinct().forEach(target -> {
+            new Audits(agenda, log, upkeep, packs, destinations.apply(target)).start();
+            agenda.every(upkeep.backupEvery(), times -> backups.scheduled(target, times));
+        }));
+        agenda.play();
+        Amount backlog = amount(cohort -> cohort.backlog);
+        return new Result(log, transfers.finish(backlog.bytes).filter(_ -> unpriced.isEmpty()), backlog, budgetBinds,
+                unpriced,
+                amount(cohort -> cohort.hidden && !cohort.deleted),
+                amount(cohort -> cohort.traits.timeline().first(Kind.LOCKED).isPresent()),
+                cohorts.stream().anyMatch(cohort -> cohort.count > 1));
+    }
+
+    private Amount amount(Predicate<Cohort> which) {
+        return new Amount(cohorts.stream().filter(which).mapToDouble(Cohort::count).sum(),
+                cohorts.stream().filter(which).mapToDouble(Cohort::bytes).sum());
+    }
+
+    private void wake(Cohort cohort, int from) {
+        cohort.wake = ticks.run(Math.max(from, tick + 1));
+        if (cohort.wake < ticks.count()) {
+            due.computeIfAbsent(cohort.wake, _ -> new ArrayList<>()).add(cohort);
+        }
+    }
+
+    private void run(int number) {
+        tick = number;
+        List<Cohort> woken = Objects.requireNonNullElse(due.remove(tick), List.<Cohort>of()).stream()
+                .filter(cohort -> cohort.wake == tick && !cohort.deleted).distinct()
+                .sorted(Comparator.comparingLong(cohort -> cohort.order)).toList();
+        List<Cohort> parts = policy.protect().target()
+                .map(target -> woken.stream().flatMap(cohort -> protect(cohort, target).stream()).toList())
+                .orElse(woken);
+        transfers.dispatchCopies();
+        parts.forEach(this::visit);
+        transfers.dispatch();
+    }
+
+    private Optional<Rule> ruleOf(Cohort cohort) {
+        int position = cohort.traits.timeline().ruleAt(tick);
+        return position == Timeline.NO_RULE ? Optional.empty() : Optional.of(policy.rules().get(position));
+    }
+
+    /** Queues the protecting copy of a cohort that lacks one, and returns the cohort in its parts. */
+    private List<Cohort> protect(Cohort cohort, String target) {
+        if (cohort.bytes == 0 || cohort.share.isPresent() || cohort.moving
+                || ruleOf(cohort).filter(Rule::isHold).isPresent()) {
+            return List.of(cohort);
+        }
+        cohort.backlog |= tick == 0;
+        return send(cohort, Optional.empty(), target);
+    }
+
+    private void visit(Cohort cohort) {
+        Timeline timeline = cohort.traits.timeline();
+        timeline.first(Kind.HIDES).filter(_ -> !cohort.hidden).or(() -> timeline.first(Kind.DELETES))
+                .filter(step -> step.tick() <= tick && cohort.stays <= tick).ifPresent(step -> expire(cohort, step));
+        Optional<Rule> rule = ruleOf(cohort);
+        Optional<String> target = rule.flatMap(deciding -> wanted(cohort, deciding));
+        cohort.backlog = target.isPresent() ? cohort.backlog || tick == 0 : cohort.backlog && cohort.moving;
+        if (target.isPresent()) {
+            move(cohort, rule.get(), target.get());
+        } else {
+            sleep(cohort, Integer.MAX_VALUE);
+        }
+    }
+
+    /** Until a tick, or until something else changes for the cohort. */
+    private void sleep(Cohort cohort, int until) {
+        int next = Math.min(until, cohort.traits.timeline().nextChange(tick));
+        next = cohort.stays > tick ? Math.min(next, cohort.stays) : next;
+        wake(cohort, cohort.traits.busy() > tick ? Math.min(next, cohort.traits.busy()) : next);
+    }
+
+    /** The target that a rule moves the cohort to, or recalls it from. */
+    private Optional<String> wanted(Cohort cohort, Rule rule) {
+        boolean here = cohort.place.equals(Cohort.HERE);
+        if (cohort.bytes == 0 || cohort.moving || cohort.traits.busy() > tick) {
+            return Optional.empty();
+        }
+        return rule.then() instanceof Action.Tier tier
+                ? Optional.of(tier.target()).filter(
+                        to -> !to.equals(cohort.place) && cohort.stays <= tick && (here || rule.pressure() == null))
+                : Optional.of(cohort.place).filter(_ -> rule.then() instanceof Action.Recall && !here);
+    }
+
+    private void move(Cohort cohort, Rule rule, String target) {
+        if (rule.then() instanceof Action.Recall) {
+            cohort.stays = Math.max(cohort.stays, ticks.from(agenda.now().plus(policy.minStay())));
+        } else {
+            BudgetUse.Grant grant = budget.take(destinations.apply(target), cohort.size(), cohort.count,
+                    rule.pressure() != null, agenda.now());
+            if (grant.count() < cohort.count) {
+                budgetBinds = true;
+                if (grant.retry().equals(Instant.MAX)) {
+                    unpriced.add(target);
+                }
+                if (grant.count() == 0) {
+                    sleep(cohort, ticks.from(grant.retry()));
+                    return;
+                }
+                cohorts.add(cohort.split(grant.count()));
+                sleep(cohorts.getLast(), ticks.from(grant.retry()));
+            }
+        }
+        send(cohort, Optional.of(rule), target).forEach(part -> sleep(part, Integer.MAX_VALUE));
+    }
+
+    private List<Cohort> send(Cohort cohort, Optional<Rule> rule, String target) {
+        List<Cohort> parts = transfers.send(cohort, rule, destinations.apply(target));
+        cohorts.addAll(parts.subList(1, parts.size()));
+        return parts;
+    }
+
+    private void expire(Cohort cohort, Timeline.Step step) {
+        observer.expired(cohort, policy.rules().get(step.rule()), cohort.place, agenda.now());
+        backups.changed(cohort.traits.bucket(), cohort.count, 0);
+        cohort.backlog = false;
+        cohort.expired = agenda.now();
+        if (step.kind() == Kind.HIDES) {
+            cohort.hidden = true;
+        } else {
+            cohort.deleted = true;
+            agenda.after(
+                    Collections.max(List.of(conditions.delay(Conditions.Upkeep::undelete), policy.protect().history())),
+                    () -> transfers.leave(cohort).run());
+        }
+    }
+}

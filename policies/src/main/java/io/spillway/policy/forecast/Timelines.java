@@ -1,0 +1,164 @@
+package io.spillway.policy.forecast;
+
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.due.Outlook;
+import io.spillway.policy.due.Outlooks.Alike;
+import io.spillway.policy.evaluation.Evaluator;
+import io.spillway.policy.evaluation.Verdict;
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Facts.Place;
+import io.spillway.policy.forecast.Timeline.Kind;
+import io.spillway.policy.forecast.Timeline.Step;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Works out timelines by S3's rules for versions and locks. An expiry changes the places of a key's other versions, so noncurrent
+ * ones must come key by key, the latest first. For one thread.
+ */
+final class Timelines {
+    /** Of a key with more versions, only the nearest newer ones change a version's place. */
+    private static final int MOST_NEWER = 100;
+
+    private final Policy policy;
+    private final Optional<PolicyVersion> pressed;
+    private final Ticks ticks;
+    private final boolean judgesOld;
+    private final Map<String, Integer> positions = new HashMap<>();
+    /** Of the key at hand, the nearest first. */
+    private final Deque<Newer> newer = new ArrayDeque<>();
+    /** The tick from which a new delete marker is on top of the key at hand. */
+    private int marked = Integer.MAX_VALUE;
+
+    private record Newer(int gone, @Nullable Instant replaced) {}
+
+    Timelines(Policy policy, Conditions conditions, Ticks ticks) {
+        this.policy = policy;
+        this.pressed = conditions.pressed().filter(next -> !next.equals(policy))
+                .map(next -> new PolicyVersion(next, 0));
+        this.ticks = ticks;
+        this.judgesOld = policy.judgesOld(false);
+        policy.rules().forEach(rule -> positions.put(rule.name(), positions.size()));
+    }
+
+    /** Begins the noncurrent versions of a key, given the timeline of its current one. */
+    void beginKey(Optional<Timeline> current) {
+        newer.clear();
+        marked = current.flatMap(timeline -> timeline.first(Kind.HIDES)).map(step -> step.tick() + 1)
+                .orElse(Integer.MAX_VALUE);
+        current.flatMap(timeline -> timeline.first(Kind.DELETES)).filter(_ -> marked < ticks.count())
+                .ifPresent(step -> newer.add(new Newer(step.tick() + 1, ticks.at(marked - 1))));
+    }
+
+    Timeline of(Version version, Alike alike, boolean expected) {
+        int born = expected ? ticks.from(version.created()) : 0;
+        List<Step> steps = new ArrayList<>(4);
+        steps.add(new Step(born, Kind.DECIDES, Timeline.NO_RULE));
+        if (version.facts().place().isCurrent()) {
+            current(version, expected ? alike.written(version.created()).terms() : alike.terms(version.facts()), born,
+                    steps);
+        } else {
+            noncurrent(version, steps);
+        }
+        return new Timeline(steps);
+    }
+
+    private void current(Version version, List<Outlook.Term> terms, int born, List<Step> steps) {
+        Facts facts = version.facts();
+        int from = born;
+        if (born == 0 && pressed.isPresent()
+                && Evaluator.evaluate(pressed.get(), facts, ticks.at(0)) instanceof Verdict.Apply verdict
+                && positions.containsKey(verdict.rule())
+                && policy.rules().get(position(verdict.rule())).pressure() != null) {
+            from = 1;
+            add(steps, 0, Kind.DECIDES, position(verdict.rule()));
+            add(steps, from, Kind.DECIDES, Timeline.NO_RULE);
+        }
+        follow(version, terms, version.versioned() && !facts.place().marker() ? Kind.HIDES : Kind.DELETES,
+                from, ticks.count(), steps);
+        if (judgesOld && steps.getLast().kind() == Kind.HIDES) {
+            int hidden = steps.getLast().tick();
+            // The marker is written a moment after its run began.
+            Place behind = new Place(2, ticks.at(hidden).plusMillis(1), false);
+            follow(version, Outlook.of(policy, facts.withPlace(behind)).terms(), Kind.DELETES, hidden + 1,
+                    ticks.count(), steps);
+        }
+    }
+
+    private void noncurrent(Version version, List<Step> steps) {
+        Place now = version.facts().place();
+        for (int from = 0; from < ticks.count() && steps.getLast().kind() != Kind.DELETES;) {
+            int until = marked > from ? Math.min(marked, ticks.count()) : ticks.count();
+            long number = now.number() + (marked <= from ? 1 : 0);
+            Instant replaced = now.replaced();
+            boolean adjacent = true;
+            for (Newer other : newer) {
+                adjacent &= other.gone <= from;
+                replaced = adjacent ? other.replaced : replaced;
+                number -= other.gone <= from ? 1 : 0;
+                until = other.gone > from ? Math.min(until, other.gone) : until;
+            }
+            Facts facts = version.facts().withPlace(new Place(Math.max(2, number), replaced, now.marker()));
+            follow(version, Outlook.of(policy, facts).terms(), Kind.DELETES, from, until, steps);
+            from = until;
+        }
+        newer.addFirst(
+                new Newer(steps.getLast().kind() == Kind.DELETES ? steps.getLast().tick() + 1 : Integer.MAX_VALUE,
+                        now.replaced()));
+        if (newer.size() > MOST_NEWER) {
+            newer.removeLast();
+        }
+    }
+
+    /** Adds the steps between two ticks, and stops at an expiry. */
+    private void follow(Version version, List<Outlook.Term> terms, Kind expiry, int from, int until, List<Step> steps) {
+        for (Outlook.Term term : terms) {
+            int begin = Math.max(from, ticks.from(term.from()));
+            int end = Math.min(until, ticks.from(term.until()));
+            if (begin >= end) {
+                continue;
+            }
+            int rule = position(term.rule().name());
+            if (term.rule().then() instanceof Action.Expire) {
+                int free = expiry == Kind.HIDES
+                        ? 0
+                        : ticks.from(Objects.requireNonNullElse(version.facts().lockedUntil(), Instant.MIN));
+                if (free > begin) {
+                    add(steps, begin, Kind.LOCKED, rule);
+                }
+                int run = ticks.run(Math.max(Math.max(begin, free), ticks.from(version.stays())));
+                if (run < end) {
+                    add(steps, run, expiry, rule);
+                    return;
+                }
+            } else {
+                add(steps, begin, Kind.DECIDES, rule);
+                add(steps, end, Kind.DECIDES, Timeline.NO_RULE);
+            }
+        }
+    }
+
+    private void add(List<Step> steps, int tick, Kind kind, int rule) {
+        if (tick < ticks.count()) {
+            if (steps.getLast().tick() == tick) {
+                steps.removeLast();
+            }
+            steps.add(new Step(tick, kind, rule));
+        }
+    }
+
+    private int position(String rule) {
+        return Objects.requireNonNull(positions.get(rule));
+    }
+}

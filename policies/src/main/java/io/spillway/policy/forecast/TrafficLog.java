@@ -1,0 +1,103 @@
+package io.spillway.policy.forecast;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** What each target counts on each day of a replay, and what for. It does not change after the replay. */
+public final class TrafficLog {
+    private static final double DAY = Duration.ofDays(1).toMillis();
+
+    private final Instant from;
+    private final double end;
+    private final int days;
+    private final Map<String, Map<Purpose, Series>> targets = new TreeMap<>();
+    private final double[] moved;
+
+    public enum Purpose {
+        /** Moves and protecting copies, with the storage of their packs, dead bytes included. */
+        MOVES,
+        /** The change in the storage of packs that were there before. */
+        EXISTING,
+        /** Storage that is billed after a pack's deletion, until its class's minimum duration. */
+        MINIMUM,
+        /** Verification of moves, health checks and audits. */
+        AUDITS, BACKUPS, COMPACTION
+    }
+
+    private final class Series {
+        private final Traffic[] daily = Collections.nCopies(days, Traffic.NONE).toArray(Traffic[]::new);
+        /** The change in stored bytes at the beginning of each day. */
+        private final double[] changes = new double[days + 1];
+
+        void change(double at, double bytes) {
+            int day = (int) at;
+            daily[day] = daily[day].plus(Traffic.NONE.storing(bytes * (day + 1 - at)));
+            changes[day + 1] += bytes;
+        }
+    }
+
+    public TrafficLog(Instant from, Instant end) {
+        this.from = from;
+        this.end = day(end);
+        this.days = (int) this.end + 1;
+        this.moved = new double[days];
+    }
+
+    /** Counts in both targets of a pair. */
+    void add(String target, Purpose purpose, Instant at, Traffic traffic) {
+        int day = (int) day(at);
+        series(target, purpose).forEach(series -> series.daily[day] = series.daily[day].plus(traffic));
+    }
+
+    /** So many more bytes are stored from then on. */
+    void store(String target, Purpose purpose, Instant at, double bytes) {
+        series(target, purpose).forEach(series -> {
+            series.change(Math.min(day(at), end), bytes);
+            series.change(end, -bytes);
+        });
+    }
+
+    void move(Instant at, double bytes) {
+        moved[(int) day(at)] += bytes;
+    }
+
+    private Stream<Series> series(String target, Purpose purpose) {
+        return Destination.members(target).stream().map(member -> targets
+                .computeIfAbsent(member, _ -> new EnumMap<>(Purpose.class))
+                .computeIfAbsent(purpose, _ -> new Series()));
+    }
+
+    private double day(Instant at) {
+        return (at.toEpochMilli() - from.toEpochMilli()) / DAY;
+    }
+
+    public List<String> targets() {
+        return List.copyOf(targets.keySet());
+    }
+
+    /** The bytes that rules have moved out or recalled in the first so many days. */
+    public double moved(int until) {
+        return Arrays.stream(moved).limit(until).sum();
+    }
+
+    /** The sum from one day on and before another; the first day is 0. */
+    public Traffic sum(String target, int first, int until, Purpose... purposes) {
+        Traffic sum = Traffic.NONE;
+        for (Purpose purpose : purposes) {
+            Series series = targets.getOrDefault(target, Map.of()).get(purpose);
+            double stored = 0;
+            for (int day = 0; series != null && day < Math.min(until, days); day++) {
+                stored += series.changes[day];
+                sum = day < first ? sum : sum.plus(series.daily[day]).plus(Traffic.NONE.storing(stored));
+            }
+        }
+        return sum;
+    }
+}

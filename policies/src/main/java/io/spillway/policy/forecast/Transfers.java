@@ -1,0 +1,273 @@
+package io.spillway.policy.forecast;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.spillway.policy.Budget;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Rule;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.Window;
+import io.spillway.policy.forecast.TrafficLog.Purpose;
+
+/** Carries out the moves of a replay: queues them on their lines, commits them when they arrive, and releases the former bytes. */
+final class Transfers {
+    /** What arrives within this time counts as arriving together. */
+    private static final Duration TOGETHER = Duration.ofHours(6);
+    /** The throughput of the last months tells how a backlog goes on. Whole months hold whole periods of a budget. */
+    private static final int LAST_MONTHS = 6;
+    private static final Duration NEVER = Duration.ofDays(1000 * 365);
+
+    private final Policy policy;
+    private final Conditions conditions;
+    private final Ticks ticks;
+    private final Agenda agenda;
+    private final TrafficLog log;
+    private final Packs packs;
+    private final Backups backups;
+    private final Replay.Observer observer;
+    private final Consumer<Cohort> wake;
+    private final Instant lately;
+    private final Map<Route, TransferQueue> queues = new HashMap<>();
+    /** Of the run at hand. */
+    private final Map<Slot, Map<Batch, List<Cohort>>> planned = new LinkedHashMap<>();
+    private final Map<Slot, Instant> arrivals = new HashMap<>();
+    private Optional<Instant> finish = Optional.empty();
+    private double sentLately;
+
+    private enum Way {
+        COPY, OUT, BACK
+    }
+
+    private record Route(Destination target, Way way) {}
+
+    private record Slot(Route route, long number) {}
+
+    /** Versions that may share packs. */
+    private record Batch(Optional<Rule> rule, String bucket, String from, Instant planned) {}
+
+    /** @param wake has the next run look at a cohort */
+    Transfers(Policy policy, Conditions conditions, Ticks ticks, Agenda agenda, TrafficLog log, Packs packs,
+            Backups backups,
+            Replay.Observer observer, Consumer<Cohort> wake) {
+        this.policy = policy;
+        this.conditions = conditions;
+        this.ticks = ticks;
+        this.agenda = agenda;
+        this.log = log;
+        this.packs = packs;
+        this.backups = backups;
+        this.observer = observer;
+        this.wake = wake;
+        this.lately = Collections
+                .max(List.of(ticks.at(0), ticks.end().atZone(ZoneOffset.UTC).minusMonths(LAST_MONTHS).toInstant()));
+    }
+
+    /**
+     * Queues a cohort, and returns it with the parts that were split off because they arrive later.
+     *
+     * @param rule empty for a protecting copy
+     */
+    List<Cohort> send(Cohort cohort, Optional<Rule> rule, Destination target) {
+        Instant now = agenda.now();
+        Route route = new Route(target,
+                rule.map(by -> by.then() instanceof Action.Recall ? Way.BACK : Way.OUT).orElse(Way.COPY));
+        List<Cohort> parts = new ArrayList<>(List.of(cohort));
+        for (int i = 0; i < parts.size(); i++) {
+            Cohort part = parts.get(i);
+            // A move to where the protecting copy is needs no line, no window and no grace period.
+            TransferQueue.Sent sent = route.way == Way.OUT && hasCopy(part, target)
+                    ? new TransferQueue.Sent(part.count, now)
+                    : queues.computeIfAbsent(route, this::queue).send(part, now, TOGETHER);
+            if (sent.count() < part.count) {
+                parts.add(part.split(sent.count()));
+            }
+            Slot slot = new Slot(route, Duration.between(now, sent.arrival()).dividedBy(TOGETHER));
+            arrivals.merge(slot, sent.arrival(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+            planned.computeIfAbsent(slot, _ -> new LinkedHashMap<>())
+                    .computeIfAbsent(new Batch(rule, part.traits.bucket(), part.place, now), _ -> new ArrayList<>())
+                    .add(part);
+            part.moving = true;
+        }
+        return parts;
+    }
+
+    private static boolean hasCopy(Cohort cohort, Destination target) {
+        return cohort.place.equals(Cohort.HERE)
+                && cohort.share.filter(share -> share.target().equals(target.name())).isPresent();
+    }
+
+    /** Protection ignores the window, and recalls ignore the target's budget. */
+    private TransferQueue queue(Route route) {
+        Conditions.Link link = conditions.links().apply(route.target.name());
+        return new TransferQueue(route.way == Way.BACK ? link.download() : link.upload(),
+                route.way == Way.COPY ? Window.ALWAYS : policy.window(),
+                new BudgetUse(route.way == Way.BACK ? Budget.NONE : link.budget(), link.spent(), ticks.at(0)),
+                ticks.end());
+    }
+
+    /** Protection does not wait for a run, so the copies that take little time count as made before it. */
+    void dispatchCopies() {
+        Optional<Slot> first = planned.keySet().stream().filter(slot -> slot.number == 0).findFirst();
+        first.ifPresent(slot -> {
+            arrive(slot.route, Objects.requireNonNull(planned.remove(slot)));
+            if (agenda.now().equals(ticks.at(0))) {
+                finished(Objects.requireNonNull(arrivals.get(slot)));
+            }
+        });
+        dispatch();
+    }
+
+    /** Schedules the arrival of what was queued. */
+    void dispatch() {
+        planned.forEach((slot, batches) -> agenda.at(Objects.requireNonNull(arrivals.get(slot)),
+                () -> arrive(slot.route, batches)));
+        planned.clear();
+        arrivals.clear();
+    }
+
+    private void finished(Instant at) {
+        finish = finish.filter(at::isBefore).or(() -> Optional.of(at));
+    }
+
+    private void arrive(Route route, Map<Batch, List<Cohort>> batches) {
+        if (route.way != Way.BACK) {
+            // The owner's marker is read once in a pass.
+            log.add(route.target.name(), Purpose.AUDITS, agenda.now(), Traffic.asking(0, 1));
+        }
+        batches.forEach((batch, cohorts) -> arrive(route, batch, cohorts));
+    }
+
+    private void arrive(Route route, Batch batch, List<Cohort> cohorts) {
+        Destination target = route.target;
+        boolean fromHere = batch.from.equals(Cohort.HERE);
+        List<Cohort> sent = new ArrayList<>();
+        Map<Cohort, Runnable> committed = new LinkedHashMap<>();
+        for (Cohort cohort : cohorts) {
+            if (route.way == Way.COPY
+                    ? cohort.deleted
+                    : cohort.expired.isAfter(batch.planned) || !isStillWanted(cohort, batch)) {
+                done(cohort);
+            } else if (hasCopy(cohort, target)) {
+                committed.put(cohort, () -> {});
+                commit(cohort, route, batch, 0, 0);
+            } else {
+                sent.add(cohort);
+            }
+        }
+        for (Packs.Load load : Packs.loads(sent, target,
+                cohort -> fromHere ? Packs.ageClass(cohort.created, batch.planned) : 0)) {
+            double reads = fromHere ? 0 : packs.download(load) / load.packs();
+            load.cohorts.forEach(cohort -> committed.put(cohort, leave(cohort)));
+            if (route.way != Way.BACK) {
+                packs.upload(load);
+            }
+            load.cohorts.forEach(
+                    cohort -> commit(cohort, route, batch, load.packsOf(cohort), reads * load.packsOf(cohort)));
+        }
+        Instant now = agenda.now();
+        if (route.way != Way.OUT) {
+            release(route, batch, now, committed);
+        } else if (!committed.isEmpty() && batch.rule.orElseThrow().then() instanceof Action.Tier tier) {
+            agenda.after(
+                    tier.keepLocal()
+                            .plus(sent.isEmpty() ? Duration.ZERO : conditions.delay(Conditions.Upkeep::releaseGrace)),
+                    () -> release(route, batch, now, committed));
+        }
+    }
+
+    /** A move out is committed only if the policy still says the same. One that frees capacity is always finished. */
+    private boolean isStillWanted(Cohort cohort, Batch batch) {
+        Rule rule = batch.rule.orElseThrow();
+        return rule.pressure() != null || rule.then() instanceof Action.Recall
+                || verdict(cohort).equals(Optional.of(rule.then()));
+    }
+
+    private Optional<Action> verdict(Cohort cohort) {
+        int rule = cohort.traits.timeline().ruleAt(ticks.from(agenda.now().plusNanos(1)) - 1);
+        return rule == Timeline.NO_RULE ? Optional.empty() : Optional.of(policy.rules().get(rule).then());
+    }
+
+    private void commit(Cohort cohort, Route route, Batch batch, double uploaded, double reads) {
+        Instant now = agenda.now();
+        Optional<Replay.Stay> stay = Optional.of(observer.arrived(cohort,
+                new Replay.Move(batch.rule, batch.from, route.target.name(), batch.planned, now, uploaded, reads)));
+        if (route.way == Way.COPY) {
+            cohort.copy = stay;
+        } else {
+            cohort.stay = stay;
+            cohort.place = route.way == Way.BACK ? Cohort.HERE : route.target.name();
+            log.move(now, cohort.bytes);
+        }
+        backups.changed(batch.bucket, cohort.count, 0);
+        sentLately += uploaded > 0 && !now.isBefore(lately) ? cohort.bytes : 0;
+        if (cohort.backlog) {
+            finished(now);
+        }
+        cohort.backlog = false;
+    }
+
+    /** @param committed each with what gives up its former bytes */
+    private void release(Route route, Batch batch, Instant at, Map<Cohort, Runnable> committed) {
+        if (route.way == Way.OUT) {
+            backups.cover(batch.bucket, route.target.name(), at);
+            log.add(route.target.name(), Purpose.AUDITS, agenda.now(), Traffic.reading(committed.keySet().stream()
+                    .flatMap(cohort -> cohort.share.stream()).map(Packs.Share::pack).distinct()
+                    .mapToDouble(pack -> pack.count).sum(), 0));
+        }
+        committed.forEach((cohort, former) -> {
+            former.run();
+            boolean frees = route.way == Way.OUT && batch.from.equals(Cohort.HERE);
+            if (frees && verdict(cohort).filter(then -> then instanceof Action.Hold || then instanceof Action.Recall)
+                    .isPresent()) {
+                leave(cohort).run();
+                cohort.place = Cohort.HERE;
+            } else if (route.way == Way.OUT) {
+                boolean inline = frees
+                        && conditions.upkeep().filter(upkeep -> cohort.size() <= upkeep.inlineBytes()).isPresent();
+                backups.changed(batch.bucket, cohort.count, inline && !cohort.expected() ? -cohort.bytes : 0);
+            }
+            done(cohort);
+        });
+    }
+
+    private void done(Cohort cohort) {
+        cohort.moving = false;
+        wake.accept(cohort);
+    }
+
+    /** Takes from a cohort what it has in a target, and returns the action that gives that up. */
+    Runnable leave(Cohort cohort) {
+        Optional<Packs.Share> share = cohort.share;
+        List<Replay.Stay> stays = Stream.concat(cohort.stay.stream(), cohort.copy.stream()).toList();
+        cohort.share = Optional.empty();
+        cohort.stay = Optional.empty();
+        cohort.copy = Optional.empty();
+        return () -> {
+            share.ifPresent(former -> packs.drop(cohort, former));
+            stays.forEach(stay -> stay.ends(cohort, agenda.now()));
+        };
+    }
+
+    /** When the first run's moves are over, given the bytes of them that are left at the end. */
+    Optional<Instant> finish(double left) {
+        double seconds = left / sentLately * Duration.between(lately, ticks.end()).toSeconds();
+        if (left == 0) {
+            return finish;
+        }
+        return seconds < NEVER.toSeconds() ? Optional.of(ticks.end().plusSeconds((long) seconds)) : Optional.empty();
+    }
+}

@@ -1,0 +1,120 @@
+package io.spillway.policy.bill;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.spillway.policy.Budget;
+import io.spillway.policy.Policy;
+import io.spillway.policy.check.CheckResult;
+import io.spillway.policy.check.PolicyChecker;
+import io.spillway.policy.fact.Facts;
+import io.spillway.policy.forecast.Conditions;
+import io.spillway.policy.forecast.Conditions.Link;
+import io.spillway.policy.forecast.Version;
+import io.spillway.policy.price.Place;
+import io.spillway.policy.price.PriceBooks;
+import org.assertj.core.data.Offset;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Bills under budgets, windows and slow lines, and of versioned buckets. The dates were worked out by hand. */
+class PrognosisTest {
+    /** A Thursday. */
+    private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+    private static final long GIB = 1L << 30;
+    private static final Link FAST = Conditions.IDEAL.links().apply("cold");
+    private static final String MOVE = "\nrules:\n- { name: move, when: object.age > days(30), then: { tier: cold } }";
+    private static final String END = "\n- { name: end, when: object.age >= days(131), then: { expire: {} } }";
+    private static final String PURGE = "\n- { name: purge, when: object.noncurrentAge > days(27), then: { expire: {} } }";
+
+    /** Objects of 100 days in a versioned bucket, 1,024 GiB in all. */
+    private static Bill bill(String body, int objects, Link link, Instant lockedUntil) {
+        Policy policy = ((CheckResult.Accepted) new PolicyChecker().check(
+                "apiVersion: spillway/v1\npolicy: p\napplies: { containers: ['*'] }\n" + body, Set.of("cold")))
+                .policy();
+        Terms terms = new Terms(NOW,
+                Map.of("cold", PriceBooks.ours().find(new Place("aws", "us-east-1", "STANDARD")).orElseThrow()),
+                Map.of(), Optional.empty(), Map.of(), 0, new Terms.Growth.None(), Optional.empty(),
+                RemoteLayout.single(Long.MAX_VALUE, 1), 0);
+        var simulation = new Simulation(policy,
+                terms.under(new Conditions(Optional.empty(), Map.of(), _ -> link, Optional.empty())));
+        Facts facts = Facts.of("default", "raw", "a").withSize(1024 * GIB / objects)
+                .withCreated(NOW.minus(Duration.ofDays(100))).withLockedUntil(lockedUntil);
+        for (int i = 0; i < objects; i++) {
+            simulation.add(new Version(facts, Optional.empty(), false, Instant.MIN, Instant.MIN, true), 1);
+        }
+        return Simulation.bill(List.of(simulation));
+    }
+
+    private static Instant finish(String body, int objects, Link link) {
+        return bill(body, objects, link, Instant.MIN).prognosis().finish().orElseThrow();
+    }
+
+    private static String caveats(Bill bill) {
+        return bill.prognosis().caveats().toString();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1024, 16_384})
+    void aBudgetSpreadsMovesOverMonthsWhetherOrNotObjectsAreMerged(int objects) {
+        Bill bill = bill("budget: { month: 16 GiB }" + MOVE, objects, FAST, Instant.MIN);
+
+        assertThat(bill.total().bytes()).isEqualTo(12 * 16 * GIB);
+        assertThat(bill.total().months().get(2).amount()).isCloseTo(48 * 0.023, Offset.offset(1e-6));
+        assertThat(bill.prognosis().finish().orElseThrow()).isBetween("2031-04-01T00:00:00Z", "2031-06-01T00:00:00Z");
+        assertThat(caveats(bill)).contains("(832.0 GiB) will still wait after a year");
+        assertThat(finish("budget: { month: 10 USD }" + MOVE, objects, FAST)).isEqualTo("2026-03-01T00:00:00Z");
+    }
+
+    /** 10 GiB an hour take 102.4 hours, which are ten nights of ten hours, and 2.4 hours. */
+    @ParameterizedTest
+    @ValueSource(ints = {1024, 16_384})
+    void theLineAndTheWindowSetTheDate(int objects) {
+        Link slow = Link.steady(10.0 * GIB / 3600, "slow");
+
+        assertThat(finish(MOVE, objects, slow)).isBetween("2026-01-05T06:23:00Z", "2026-01-05T06:25:00Z");
+        assertThat(finish("window: { days: sat-sun, from: '20:00', to: '06:00' }" + MOVE, objects, slow))
+                .isBetween("2026-02-07T21:20:00Z", "2026-02-07T22:25:00Z");
+    }
+
+    @Test
+    void aTargetsOwnBudgetCountsWithWhatIsUsedOfIt() {
+        var limit = new Budget.Limit(Budget.Period.DAY, 100.0 * GIB, Optional.empty(), "100GiB/day");
+        Link capped = new Link(FAST.upload(), FAST.download(), new Budget(List.of(limit), ZoneOffset.UTC),
+                Map.of(limit, 90.0 * GIB), "capped");
+
+        assertThat(finish(MOVE, 1024, capped)).isEqualTo("2026-01-12T00:00:00Z");
+    }
+
+    @Test
+    void aBudgetInAnotherCurrencyMovesNothing() {
+        Bill bill = bill("budget: { month: 10 EUR }" + MOVE, 4, FAST, Instant.MIN);
+
+        assertThat(bill.total().objects()).isZero();
+        assertThat(bill.prognosis().finish()).isEmpty();
+        assertThat(caveats(bill)).contains("nothing moves to target cold");
+    }
+
+    @Test
+    void aHiddenVersionIsBilledUntilARuleDeletesItAndItsLockHasEnded() {
+        Bill hidden = bill(MOVE + END, 4, FAST, Instant.MIN);
+        Bill locked = bill(MOVE + END + PURGE, 4, FAST, Instant.parse("2026-06-01T00:00:00Z"));
+
+        assertThat(Stream.of(hidden, bill(MOVE + END + PURGE, 4, FAST, Instant.MIN), locked)
+                .map(bill -> bill.total().months().stream().filter(month -> month.amount() > 23).count()))
+                .containsExactly(12L, 2L, 5L);
+        assertThat(caveats(hidden)).contains("4 objects (1.0 TiB) will only get a delete marker",
+                "No rule of this policy removes old versions");
+        assertThat(caveats(locked)).contains("object lock delays the deletion of 4 versions")
+                .doesNotContain("delete marker");
+    }
+}

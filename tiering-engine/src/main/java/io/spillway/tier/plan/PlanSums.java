@@ -1,0 +1,180 @@
+package io.spillway.tier.plan;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Expiry;
+import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteCopies.Answer;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.bill.Bill;
+import io.spillway.policy.evaluation.Evaluator;
+import io.spillway.policy.evaluation.RuleNotices;
+import io.spillway.policy.evaluation.Verdict;
+import io.spillway.policy.fact.Facts;
+import io.spillway.tier.plan.PolicyPlan.Amount;
+import io.spillway.tier.plan.PolicyPlan.Braked;
+import io.spillway.tier.plan.PolicyPlan.Buckets;
+import io.spillway.tier.plan.PolicyPlan.Effect;
+import io.spillway.tier.plan.PolicyPlan.Found;
+import io.spillway.tier.plan.PolicyPlan.RuleEffect;
+import io.spillway.tier.plan.PolicyPlan.Uncopied;
+import io.spillway.tier.run.Retainer;
+
+/** Adds up the effects of a plan, bucket by bucket. For one thread. */
+final class PlanSums {
+    /** Of each kind: enough to see whether a rule means what its author meant. */
+    private static final int EXAMPLES = 3;
+
+    private final Optional<PolicyVersion> to;
+    private final SiteCopies copies;
+    private final Instant instant;
+    private final Map<String, RuleEffect> rules = new LinkedHashMap<>();
+    private final Map<String, Amount> waiting = new HashMap<>();
+    private final List<Effect> examples = new ArrayList<>();
+    private final Optional<RuleNotices> notices;
+    private final Map<String, Integer> shown = new LinkedHashMap<>();
+    private Amount holdsEnding = Amount.NONE;
+    private Amount movesEnding = Amount.NONE;
+    private final Map<String, Amount> fetched = new TreeMap<>();
+    private final List<Braked> braked = new ArrayList<>();
+    private final List<Uncopied> uncopied = new ArrayList<>();
+    private long objects;
+    /** Of the bucket at hand: all versions, and the current ones among them. */
+    private Amount all = Amount.NONE;
+    private Amount current = Amount.NONE;
+    private Expiring expiring = Expiring.NONE;
+    /** What expires there only with a copy, by the site that is to have it. */
+    private final Map<String, Expiring> requiring = new TreeMap<>();
+
+    /** @param current how many of the objects are not old versions */
+    private record Expiring(long objects, long current, long bytes) {
+        static final Expiring NONE = new Expiring(0, 0, 0);
+
+        Expiring plus(Expiring more) {
+            return new Expiring(objects + more.objects, current + more.current, bytes + more.bytes);
+        }
+    }
+
+    PlanSums(Optional<PolicyVersion> to, SiteCopies copies, Instant instant) {
+        this.to = to;
+        this.copies = copies;
+        this.instant = instant;
+        this.notices = to.map(version -> new RuleNotices(version.policy(), instant));
+        to.ifPresent(version -> version.policy().rules().forEach(rule -> rules.put(rule.name(), RuleEffect.NONE)));
+    }
+
+    long objects() {
+        return objects;
+    }
+
+    /** What follows the next run comes from the bill's replay, which knows budgets and each object's later steps. */
+    Found found(Buckets buckets, List<String> problems, Optional<Bill> bill) {
+        bill.ifPresent(made -> made.prognosis().soon().forEach((name, soon) -> rules.computeIfPresent(name,
+                (_, rule) -> new RuleEffect(rule.held(), rule.now(),
+                        new Amount(Math.round(soon.objects()), Math.round(soon.bytes()))))));
+        Set<String> acting = rules.keySet().stream().filter(rule -> !RuleEffect.NONE.equals(rules.get(rule)))
+                .collect(Collectors.toSet());
+        return new Found(buckets, objects, rules, holdsEnding, movesEnding, fetched, braked, uncopied, examples,
+                problems,
+                Stream.concat(bill.map(Bill::protection).stream(), notices.map(all -> all.found(acting)).stream())
+                        .flatMap(List::stream).toList(),
+                waiting, bill);
+    }
+
+    void add(ContainerEntry container, Facts facts, Candidate candidate, Optional<Effect> found) {
+        objects++;
+        long size = candidate.generation().length();
+        if (PolicyPlan.governs(to, container)) {
+            notices.orElseThrow().add(facts, 1);
+            to.orElseThrow().policy().retention(facts, instant)
+                    .filter(lock -> Retainer.isDue(candidate, lock, instant))
+                    .ifPresent(lock -> rules.computeIfPresent(lock.rule(),
+                            (_, rule) -> new RuleEffect(rule.held(), rule.now().plus(size), rule.soon())));
+        }
+        boolean isCurrent = facts.place().isCurrent();
+        all = all.plus(size);
+        current = isCurrent ? current.plus(size) : current;
+        if (PolicyPlan.governs(to, container)
+                && Evaluator.evaluate(to.orElseThrow(), facts, instant) instanceof Verdict.Apply held
+                && held.then() instanceof Action.Hold) {
+            rules.computeIfPresent(held.rule(),
+                    (_, rule) -> new RuleEffect(rule.held().plus(size), rule.now(), rule.soon()));
+        }
+
+        if (found.isEmpty()) {
+            return;
+        }
+        Effect effect = found.get();
+        effect.moves().filter(_ -> effect.overBudget())
+                .ifPresent(due -> waiting.put(due.rule(), waiting.getOrDefault(due.rule(), Amount.NONE).plus(size)));
+        effect.moves().filter(due -> !due.at().isAfter(instant) || due.then() instanceof Action.Store)
+                .ifPresent(due -> rules.computeIfPresent(due.rule(), (_, rule) -> due.at().isAfter(instant)
+                        ? new RuleEffect(rule.held(), rule.now(), rule.soon().plus(size))
+                        : new RuleEffect(rule.held(), rule.now().plus(size), rule.soon())));
+        if (effect.moves().filter(due -> due.then() instanceof Action.Expire && !due.at().isAfter(instant))
+                .isPresent()) {
+            Expiring one = new Expiring(1, isCurrent ? 1 : 0, size);
+            Optional<String> site = ((Action.Expire) effect.moves().get().then()).requires();
+            expiring = site.isPresent() ? expiring : expiring.plus(one);
+            site.ifPresent(name -> requiring.merge(name, one, Expiring::plus));
+        }
+        if (effect.moves().filter(due -> due.then() instanceof Action.Tier
+                || due.then() instanceof Action.Recall && !candidate.local()).isPresent()) {
+            candidate.tieredTo().ifPresent(from -> fetched.put(from,
+                    fetched.getOrDefault(from, Amount.NONE).plus(size)));
+        }
+        holdsEnding = effect.holdEnds() ? holdsEnding.plus(size) : holdsEnding;
+        movesEnding = effect.moveEnds() ? movesEnding.plus(size) : movesEnding;
+        String kind = effect.holdEnds() + " " + effect.moveEnds() + " "
+                + effect.moves().map(due -> due.rule() + due.at().isAfter(instant)).orElse("");
+        if (shown.merge(kind, 1, Integer::sum) <= EXAMPLES) {
+            examples.add(effect);
+        }
+    }
+
+    void enter() {
+        all = Amount.NONE;
+        current = Amount.NONE;
+        expiring = Expiring.NONE;
+        requiring.clear();
+    }
+
+    /** Counts as the brake will, as if nothing had expired there lately. Old versions are judged first. */
+    void leave(ContainerEntry container) {
+        requiring.forEach((site, due) -> {
+            if (copies.look(site, container.ref(), List.of(), 0) instanceof Answer.Wait(String reason)) {
+                uncopied.add(new Uncopied(container.name(), due.objects(), reason));
+            } else {
+                expiring = expiring.plus(due);
+            }
+        });
+        int part = to.map(version -> version.policy().brake()).orElse(100);
+        long room = all.bytes() / 100 * part + all.bytes() % 100 * part / 100;
+        long bytes = room >= expiring.bytes()
+                ? expiring.objects()
+                : (long) ((double) room / expiring.bytes() * expiring.objects());
+        long oldExpiring = expiring.objects() - expiring.current();
+        long old = Math.min(oldExpiring,
+                Math.max(Expiry.ALWAYS, Math.min(all.objects() * part / 100, bytes)));
+        long going = old < oldExpiring
+                ? old
+                : old + Math.min(expiring.current(),
+                        Math.max(Expiry.ALWAYS - old, Math.min(current.objects() * part / 100, bytes - old)));
+        if (going < expiring.objects()) {
+            braked.add(new Braked(container.name(), going, expiring.objects() - going, all.objects()));
+        }
+    }
+}

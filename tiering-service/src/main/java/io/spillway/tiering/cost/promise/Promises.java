@@ -1,0 +1,273 @@
+package io.spillway.tiering.cost.promise;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.bill.Bill;
+import io.spillway.policy.bill.Months;
+import io.spillway.policy.bill.Terms;
+import io.spillway.policy.forecast.Traffic;
+import io.spillway.policy.forecast.TrafficLog;
+import io.spillway.tier.run.PolicyVersions;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.cost.price.BillRequest;
+import io.spillway.tiering.cost.price.PriceCatalog;
+import io.spillway.tiering.cost.promise.Promise.Figures;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores each applied policy's promise, and counts for twelve months what happens. Every node adds its own meters to its own row, and
+ * the leader adds the storage. A kill loses up to a minute of counts.
+ */
+public final class Promises implements AutoCloseable {
+    private static final String PROMISED = StateKind.PROMISES.prefix();
+    private static final String ACTUAL = "actual/";
+    private static final Duration EVERY = Duration.ofMinutes(1);
+    /** Counting what the targets hold reads every bucket's journal. */
+    private static final Duration STORAGE_EVERY = Duration.ofHours(1);
+    private static final Logger LOG = LoggerFactory.getLogger(Promises.class);
+
+    private final KeptTexts texts;
+    private final FormatLevels levels;
+    private final NodeId node;
+    private final BooleanSupplier leads;
+    private final PolicyVersions policies;
+    private final PriceCatalog prices;
+    private final Meters meters;
+    private final Clock clock;
+    private final PeriodicTask task = PeriodicTask.of("policy-promises", EVERY, this::count);
+    /** By policy, the reading that its row includes. One without an entry begins at {@link #latest}. */
+    private final Map<String, Reading> booked = new HashMap<>();
+    private Reading latest = new Reading(Map.of(), Map.of());
+
+    /**
+     * @param moved bytes by policy, on this node since its start
+     * @param billed by target, likewise
+     * @param stored the bytes that a target holds; empty while they are not counted
+     */
+    public record Meters(Supplier<Map<String, Long>> moved, Supplier<Map<String, Traffic>> billed,
+            Function<String, Optional<Long>> stored) {}
+
+    private record Reading(Map<String, Long> moved, Map<String, Traffic> billed) {}
+
+    /**
+     * One node's stored counts.
+     *
+     * @param since of the promise that they belong to
+     * @param storedUntil up to when this node has added storage
+     * @param counted by target and month
+     */
+    record Actual(Instant since, Instant storedUntil, long moved, Map<String, Map<Integer, Traffic>> counted) {
+        Actual plus(Actual other) {
+            Map<String, Map<Integer, Traffic>> sum = new TreeMap<>();
+            Stream.of(counted, other.counted).forEach(targets -> targets.forEach((target, months) -> months.forEach(
+                    (month, traffic) -> sum.computeIfAbsent(target, _ -> new TreeMap<>()).merge(month, traffic,
+                            Traffic::plus))));
+            return new Actual(since, Collections.max(List.of(storedUntil, other.storedUntil)), moved + other.moved,
+                    sum);
+        }
+    }
+
+    /**
+     * @param days of the promise that have begun
+     * @param others the policies that use the same targets
+     */
+    public record Comparison(Promise promise, int days, Figures actual, List<String> others) {}
+
+    public Promises(KeptTexts texts, FormatLevels levels, NodeId node, BooleanSupplier leads, PolicyVersions policies,
+            PriceCatalog prices, Meters meters, Clock clock) {
+        this.texts = texts;
+        this.levels = levels;
+        this.node = node;
+        this.leads = leads;
+        this.policies = policies;
+        this.prices = prices;
+        this.meters = meters;
+        this.clock = clock;
+    }
+
+    public void start() {
+        task.start();
+    }
+
+    /** Stores the promise of a version that has come in force, unless it has one. A failure leaves the policy without. */
+    public synchronized void make(PolicyVersion version, Bill bill, Terms terms) {
+        String policy = version.policy().name();
+        Optional<TrafficLog> log = bill.prognosis().traffic().filter(traffic -> !traffic.targets().isEmpty());
+        if (log.isPresent() && levels.current().isAtLeast(FormatLevel.V25) && find(policy).isEmpty()) {
+            try {
+                booked.put(policy, read());
+                texts.keep(PROMISED + policy,
+                        Cbor.text(Promise.of(version.number(), now(), bill.prognosis().finish(), log.get(), terms)));
+            } catch (ObjectStoreException e) {
+                LOG.warn("the promise of policy {} was not stored; apply it again to compare it: {}", policy,
+                        e.getMessage());
+            }
+        }
+    }
+
+    /** Empty if the version in force was not applied from a plan here, or uses no target. */
+    public synchronized Optional<Comparison> compare(String policy) {
+        return find(policy).map(promise -> {
+            Actual actual = stored(policy, promise).plus(unbooked(policy, promise, read(), Map.of()));
+            List<String> others = policies.inForce().stream().map(PolicyVersion::policy)
+                    .filter(other -> !other.name().equals(policy)
+                            && other.targets().anyMatch(promise.targets()::contains))
+                    .map(Policy::name).toList();
+            return new Comparison(promise,
+                    Math.clamp(Duration.between(promise.since(), now()).toDays() + 1, 1, promise.days()),
+                    Promise.figures(actual.moved, actual.counted, new Months(promise.since()), pricesOf(promise)),
+                    others);
+        });
+    }
+
+    /** By policy; empty on a node that is not the leader. */
+    public Map<String, Comparison> compareAll() {
+        Map<String, Comparison> all = new TreeMap<>();
+        names().stream().filter(_ -> leads.getAsBoolean())
+                .forEach(policy -> compare(policy).ifPresent(found -> all.put(policy, found)));
+        return all;
+    }
+
+    private List<String> names() {
+        return texts.all(PROMISED).keySet().stream().map(row -> row.substring(PROMISED.length())).toList();
+    }
+
+    private Terms pricesOf(Promise promise) {
+        try {
+            Terms terms = prices.terms(BillRequest.PLAIN, now(), Map.of()).inOneCurrency(promise.targets());
+            return Promise.currency(terms).equals(promise.currency()) ? terms : Terms.unpriced(now());
+        } catch (TierException _) {
+            // An invalid price book has its own alarm.
+            return Terms.unpriced(now());
+        }
+    }
+
+    private Optional<Promise> find(String policy) {
+        return texts.find(PROMISED + policy).map(text -> Cbor.parse(text, Promise.class))
+                .filter(promise -> policies.newest(policy).filter(version -> version.number() == promise.version())
+                        .isPresent());
+    }
+
+    /** Forgets the promise and the counts of a policy that has ended. */
+    public synchronized void forget(String policy) throws ObjectStoreException {
+        for (String row : texts.all(ACTUAL + policy + "/").keySet()) {
+            texts.forget(row);
+        }
+        if (texts.find(PROMISED + policy).isPresent()) {
+            texts.forget(PROMISED + policy);
+        }
+    }
+
+    /** Adds what has happened since the last time. */
+    public synchronized void count() {
+        count(leads.getAsBoolean());
+    }
+
+    private synchronized void count(boolean withStorage) {
+        Reading reading = read();
+        List<String> names = names();
+        booked.keySet().retainAll(names);
+        for (String policy : names) {
+            try {
+                booked.putIfAbsent(policy, latest);
+                Optional<Promise> promise = find(policy);
+                if (promise.isPresent()) {
+                    book(policy, promise.get(), unbooked(policy, promise.get(), reading,
+                            withStorage ? storage(policy, promise.get()) : Map.of()));
+                }
+                booked.put(policy, reading);
+            } catch (ObjectStoreException e) {
+                LOG.debug("the counts of policy {} are stored later: {}", policy, e.getMessage());
+            }
+        }
+        latest = reading;
+    }
+
+    private void book(String policy, Promise promise, Actual more) throws ObjectStoreException {
+        String row = ACTUAL + policy + "/" + node;
+        Actual before = sum(texts.find(row).stream(), promise);
+        if (!before.plus(more).equals(before)) {
+            texts.keep(row, Cbor.text(before.plus(more)));
+        }
+    }
+
+    /** By target, the byte-days that no node has added; nothing until that is due. */
+    private Map<String, Double> storage(String policy, Promise promise) {
+        Duration passed = Duration.between(stored(policy, promise).storedUntil, now());
+        Map<String, Double> byteDays = new HashMap<>();
+        if (passed.compareTo(STORAGE_EVERY) >= 0 && month(promise) < Months.COUNT) {
+            promise.targets().forEach(target -> meters.stored.apply(target)
+                    .ifPresent(bytes -> byteDays.put(target,
+                            (double) bytes * passed.toSeconds() / Duration.ofDays(1).toSeconds())));
+        }
+        return byteDays.size() == promise.targets().size() ? byteDays : Map.of();
+    }
+
+    private Actual unbooked(String policy, Promise promise, Reading reading, Map<String, Double> storage) {
+        int month = month(promise);
+        if (month == Months.COUNT) {
+            return sum(Stream.empty(), promise);
+        }
+        Reading before = booked.getOrDefault(policy, latest);
+        return new Actual(promise.since(), storage.isEmpty() ? promise.since() : now(),
+                reading.moved.getOrDefault(policy, 0L) - before.moved.getOrDefault(policy, 0L),
+                promise.targets().stream().collect(Collectors.toMap(target -> target, target -> Map.of(month,
+                        reading.billed.getOrDefault(target, Traffic.NONE)
+                                .plus(before.billed.getOrDefault(target, Traffic.NONE).times(-1))
+                                .storing(storage.getOrDefault(target, 0.0))))));
+    }
+
+    private int month(Promise promise) {
+        return (int) new Months(promise.since()).passed(now());
+    }
+
+    private Actual stored(String policy, Promise promise) {
+        return sum(texts.all(ACTUAL + policy + "/").values().stream(), promise);
+    }
+
+    private static Actual sum(Stream<String> rows, Promise promise) {
+        return rows.map(text -> Cbor.parse(text, Actual.class)).filter(actual -> actual.since.equals(promise.since()))
+                .reduce(new Actual(promise.since(), promise.since(), 0, Map.of()), Actual::plus);
+    }
+
+    private Reading read() {
+        return new Reading(meters.moved.get(), meters.billed.get());
+    }
+
+    private Instant now() {
+        return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** Does not wait long for a cluster that has no quorum any more. */
+    @Override
+    public void close() {
+        task.close();
+        Waits.join(Thread.ofVirtual().start(() -> count(/* withStorage= */ false)), Duration.ofSeconds(2));
+    }
+}
