@@ -16,7 +16,7 @@
 <nav class="segments" aria-label="Bar length"><a href="/insights?by=bytes${charts.query()}" aria-current="${charts.byObjects() ? null : "true"}">Bytes</a><a href="/insights?by=objects${charts.query()}" aria-current="${charts.byObjects() ? "true" : null}">Objects</a></nav>
 </form></div>
 <div id="insights">
-<p class="muted">@if(answer.asOf() != null)Current objects as of ${Words.when(answer.asOf())}.@endif @if(answer.objects() > 0)Select a bar to write a rule for its objects.@endif
+<p class="muted">@if(answer.asOf() != null)Current objects as of ${Words.when(answer.asOf())}.@endif @if(answer.objects() > 0)Select a bar to write a rule for its objects, or @if(charts.bucket().isEmpty())choose a bucket to get suggested policies@else<a href="/editor/suggestions?${charts.query()}">see three suggested policies</a>@endif.@endif
 @if(running)<span role="status" hx-get="/insights?by=${charts.measure()}${charts.query()}" hx-trigger="load delay:600ms" hx-select="#insights" hx-target="#insights" hx-swap="outerHTML">Scanning: ${Words.count(answer.scanned(), "object")} so far.</span>@endif</p>
 @for(var problem : answer.problems())
 <p class="notice bad"><strong>The scan is incomplete.</strong> ${Words.sentence(problem)}</p>

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * {@code proof} is null unless a target has them. Rules
  * leave a recalled object here until {@code stays}; the last instant of the year 9999 means for good.
  * {@code lifecycle} is what the bucket's S3 lifecycle
- * rules say, null if it has none. {@code reading} is the most that it costs to read its bytes from where
+ * rules say, null if it has none; {@code capacity} the same of a capacity policy for all accounts.
+ * {@code reading} is the most that it costs to read its bytes from where
  * they are; null where they are here, or no price is known. {@code deleted} is null unless a delete marker hides the
  * object. {@code expired} versions were deleted by rules, and can be brought back. The site {@code keeper} has the last of them too,
  * and keeps it.
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @Nullable Instant stays,
         @Nullable Outlook outlook,
         @Nullable Outlook lifecycle, @Nullable Cost reading, @Nullable Deleted deleted,
-        List<ExpiredAnswer.Expired> expired, @Nullable String keeper) {
+        List<ExpiredAnswer.Expired> expired, @Nullable String keeper, @Nullable Outlook capacity) {
     /** Whether rules leave the object here for good. */
     public boolean staysForGood() {
         return Transitions.FOREVER.equals(stays);

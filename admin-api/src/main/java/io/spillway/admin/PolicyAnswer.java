@@ -21,4 +21,13 @@ public record PolicyAnswer(String policy, long version, Instant since, String st
     /** A policy written from something else; {@code leftOut} is what it does not do. */
     @Serdeable
     public record Written(String text, List<String> leftOut) {}
+
+    /**
+     * The result of {@code policy rollback}.
+     *
+     * @param recall the count and price of what version {@code to} would keep local
+     * @param job that brings it back; absent unless one was started
+     */
+    @Serdeable
+    public record RolledBack(long to, boolean applied, PlanAnswer plan, RecallJobAnswer recall, @Nullable String job) {}
 }

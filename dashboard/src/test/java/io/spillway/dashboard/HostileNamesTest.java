@@ -82,11 +82,11 @@ class HostileNamesTest {
                         new HistoryAnswer.Transition("i", "tier to cold", "abandoned", "p", 1L, name, now, now,
                                 name, now, null, name),
                         new HistoryAnswer.Proof("whole", now, name, now, null), null, null, null, null, null,
-                        List.of(new ExpiredAnswer.Expired(name, name, 5, false, now, now, name, name)), name),
+                        List.of(new ExpiredAnswer.Expired(name, name, 5, false, now, now, name, name)), name, null),
                 true, PLACES, Map.of())));
         String gone = page(out -> JtegoneGenerated.render(out, null, VISIT, new Gone("photos", name,
                 new HistoryAnswer(null, null, null, null, null, null, new HistoryAnswer.Deleted(name, now, name, name),
-                        List.of(), name))));
+                        List.of(), name, null))));
         String webhooks = page(out -> JtewebhooksGenerated.render(out, null, VISIT, new Webhooks(List.of(new Row(
                 new WebhookAnswer("indexer", "*", name, name, true, true, 1, 9, name),
                 List.of(new WebhookAnswer.FailureAnswer(now, name, name, name)))))));

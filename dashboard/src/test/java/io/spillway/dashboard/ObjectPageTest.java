@@ -20,7 +20,7 @@ class ObjectPageTest {
         var object = new Explained(
                 new PlacementAnswer("photos", "a.jpg", "v", "default", 5, "etag", NOW, Map.of(), "single", "cold", null,
                         null, List.of(), List.of()),
-                new HistoryAnswer(null, proof, stays, null, null, null, null, List.of(), null), true,
+                new HistoryAnswer(null, proof, stays, null, null, null, null, List.of(), null, null), true,
                 new Places(List.of("cold")), Map.of());
         return HostileNamesTest.page(out -> JteobjectGenerated.render(out, null, HostileNamesTest.VISIT, object));
     }

@@ -65,7 +65,8 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
                 ? new Rule(rule.name(), rule.when(), new Action.Tier(QualifiedName.of(prefix, target), keep),
                         rule.pressure())
                 : rule).toList();
-        return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers()), replicate, strict,
+        return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers(), applies.beside()),
+                replicate, strict,
                 run, window, budget, minStay, brake, protect.qualified(prefix), moved);
     }
 

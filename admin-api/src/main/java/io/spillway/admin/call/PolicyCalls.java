@@ -14,6 +14,7 @@ import io.spillway.admin.PlanAnswer.ObjectsAnswer;
 import io.spillway.admin.PolicyAnswer;
 import io.spillway.admin.RunAnswer;
 import io.spillway.admin.RunAnswer.AskedAnswer;
+import io.spillway.admin.SuggestionAnswer;
 
 /** The calls for policies, their plans, runs and cost simulations. */
 public final class PolicyCalls {
@@ -31,6 +32,12 @@ public final class PolicyCalls {
     public static Call<InsightsAnswer> insights(String bucket) {
         return Call.get(InsightsAnswer.class, "/v1/insights")
                 .with(bucket.isEmpty() ? Map.of() : Map.of("bucket", bucket));
+    }
+
+    /** An empty name leaves the target to the appliance. */
+    public static Call<SuggestionAnswer> suggestions(String bucket, String target) {
+        return Call.get(SuggestionAnswer.class, "/v1/policy-suggestions")
+                .with(target.isEmpty() ? Map.of("bucket", bucket) : Map.of("bucket", bucket, "target", target));
     }
 
     public static Call<String[]> keywords() {

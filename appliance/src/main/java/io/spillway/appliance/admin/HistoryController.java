@@ -56,7 +56,8 @@ public class HistoryController {
                 story.deleted().map(deletion -> new HistoryAnswer.Deleted(deletion.marker().id().toString(),
                         deletion.marker().modified(), deletion.marker().by(),
                         deletion.behind().map(VersionId::toString).orElse(null))).orElse(null),
-                story.expired().stream().map(ExpiredController::answer).toList(), story.keeper().orElse(null));
+                story.expired().stream().map(ExpiredController::answer).toList(), story.keeper().orElse(null),
+                story.capacity().map(HistoryController::outlook).orElse(null));
     }
 
     private static HistoryAnswer.Transition transition(Intent intent) {

@@ -28,6 +28,7 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.recall.RecallJob;
 import io.spillway.tier.recall.RecallSelection;
+import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.recall.Recalls;
 
 /** Recalls of many objects: each is counted first, and begins when somebody has seen what it takes. */
@@ -35,8 +36,10 @@ import io.spillway.tiering.recall.Recalls;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class RecallJobController {
     private final Recalls recalls;
+    private final PolicyRegistry policies;
 
-    RecallJobController(Recalls recalls) {
+    RecallJobController(Recalls recalls, PolicyRegistry policies) {
+        this.policies = policies;
         this.recalls = recalls;
     }
 
@@ -54,13 +57,19 @@ public class RecallJobController {
         Optional<ContainerEntry> bucket = wanted.bucket() == null
                 ? Optional.empty()
                 : Optional.of(recalls.bucket(RequestNamespace.bucket(wanted.bucket())));
+        if (wanted.rollbackTo() != null && (wanted.policy() == null
+                || policies.version(RequestNamespace.policy(wanted.policy()), wanted.rollbackTo()).isEmpty())) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "\"rollbackTo\" needs a \"policy\" that has had version " + wanted.rollbackTo());
+        }
         try {
             return new RecallSelection(RequestNamespace.current(), bucket,
                     wanted.prefix() == null ? "" : wanted.prefix(),
                     Optional.ofNullable(wanted.policy()).map(RequestNamespace::policy),
                     Optional.ofNullable(wanted.rule()),
                     Parameter.instant(wanted.since()), Parameter.instant(wanted.before()),
-                    wanted.tags() == null ? List.of() : wanted.tags(), wanted.stays() != null);
+                    wanted.tags() == null ? List.of() : wanted.tags(), wanted.stays() != null,
+                    Optional.ofNullable(wanted.rollbackTo()));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, e.getMessage());
         }
@@ -133,11 +142,11 @@ public class RecallJobController {
                 job.problem().orElse(null), recalls.estimates(job).stream().map(RecallJobController::part).toList());
     }
 
-    /** Which objects (each of the {@code tags} is {@code project=apollo} or {@code project}), until when rules leave them here (an instant or {@code forever}; 30 days if nothing is said), and how fast archives are to be read. If {@code stays} is given, objects that are here with a stay get it too. */
+    /** Which objects (each of the {@code tags} is {@code project=apollo} or {@code project}), until when rules leave them here (an instant or {@code forever}; 30 days if nothing is said), and how fast archives are to be read. If {@code stays} is given, objects that are here with a stay get it too. With {@code rollbackTo}, a version of the policy, only what later versions have moved and that one would keep local. */
     @Serdeable
     record Wanted(@Nullable String bucket, @Nullable String prefix, @Nullable String policy, @Nullable String rule,
             @Nullable String since, @Nullable String before, @Nullable List<String> tags, @Nullable String stays,
-            @Nullable String speed) {}
+            @Nullable String speed, @Nullable Long rollbackTo) {}
 
     private static RecallJobAnswer.Part part(Recalls.Estimate from) {
         Recalls.Download download = from.download();

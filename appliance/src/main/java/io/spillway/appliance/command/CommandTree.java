@@ -47,7 +47,9 @@ import io.spillway.cli.tiering.PolicyCheckCommand;
 import io.spillway.cli.tiering.PolicyCommand;
 import io.spillway.cli.tiering.PolicyConvertCommand;
 import io.spillway.cli.tiering.PolicyPlanCommand;
+import io.spillway.cli.tiering.PolicyRollbackCommand;
 import io.spillway.cli.tiering.PolicyRunCommand;
+import io.spillway.cli.tiering.PolicySuggestCommand;
 import io.spillway.cli.tiering.TargetAuditCommand;
 import io.spillway.cli.tiering.TargetCommand;
 import io.spillway.cli.tiering.TargetProbeCommand;
@@ -105,6 +107,8 @@ final class CommandTree {
                             new Branch("simulate", PolicySimulateCommand::new),
                             new Branch("diff", PolicyDiffCommand::new),
                             new Branch("convert", PolicyConvertCommand::new),
+                            new Branch("suggest", PolicySuggestCommand::new),
+                            new Branch("rollback", PolicyRollbackCommand::new),
                             new Branch("run", PolicyRunCommand::new),
                             new Branch("outlook", OutlookCommand::new)),
                     new Branch("backup", BackupNoun::new,

@@ -41,8 +41,8 @@ public final class ProtectionReport {
     private final boolean view;
 
     ProtectionReport(TieringEngine engine, PolicyRegistry policies, Recalls buckets, Clock clock,
-            DataDirectory directory) {
-        this.view = ReadOnlyView.isAt(directory.path());
+            Optional<DataDirectory> directory) {
+        this.view = directory.map(DataDirectory::path).filter(ReadOnlyView::isAt).isPresent();
         this.engine = engine;
         this.history = engine.protector().history();
         this.policies = policies;

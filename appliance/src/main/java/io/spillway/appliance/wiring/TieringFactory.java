@@ -87,7 +87,7 @@ final class TieringFactory {
         var ports = new TieringPorts(
                 rows(directory, transitions),
                 new TieringPorts.Store(cluster.reader(above.backgroundReads()), cluster.localChunks(),
-                        new LocalPool(capacity::raw, ClusterNode.COLLECT_EVERY), cluster::isInUse),
+                        new LocalPool(capacity::raw, ClusterNode.COLLECT_EVERY, capacity::overhead), cluster::isInUse),
                 targets, policies, copies,
                 new TieringPorts.Node(identity.cluster(),
                         new LeaderTerm(directory, identity.node(), membership.peers()),

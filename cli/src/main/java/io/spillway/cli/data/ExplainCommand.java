@@ -163,7 +163,8 @@ public final class ExplainCommand extends ClientCommand {
                         reading.currency())));
         HistoryAnswer.Outlook outlook = history.outlook();
         HistoryAnswer.Outlook lifecycle = history.lifecycle();
-        if (outlook == null && lifecycle == null) {
+        HistoryAnswer.Outlook capacity = history.capacity();
+        if (outlook == null && lifecycle == null && capacity == null) {
             return text.append(line("what next", "nothing: no policy governs its bucket")).toString();
         }
         if (outlook != null) {
@@ -175,6 +176,10 @@ public final class ExplainCommand extends ClientCommand {
             text.append('\n')
                     .append(Paragraph.of("As in S3, a day of a lifecycle rule ends at midnight UTC: the rule acts at"
                             + " the first midnight after the object has reached its age."));
+        }
+        if (capacity != null) {
+            text.append(outlook == null && lifecycle == null ? "" : "\n");
+            outlook(text, capacity);
         }
         return text.toString();
     }

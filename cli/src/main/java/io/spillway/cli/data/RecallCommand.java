@@ -1,9 +1,6 @@
 package io.spillway.cli.data;
 
-import java.io.PrintWriter;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,12 +22,9 @@ import io.spillway.cli.common.InstantConverter;
 import io.spillway.cli.common.Waiting;
 import io.spillway.cli.data.ExplainCommand.ObjectPath;
 import io.spillway.cli.job.RecallsCommand;
-import io.spillway.cli.text.Paragraph;
 import io.spillway.cluster.api.name.Shell;
-import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.DurationText;
-import io.spillway.policy.price.Money;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -50,8 +44,6 @@ import picocli.CommandLine.TypeConversionException;
                         "  spillway object recall --tag project=apollo --stay forever",
                         "  spillway object recall --rule archive/old --moved-since 7d --plan"})
 public final class RecallCommand extends ClientCommand {
-    /** Counting a hundred million objects takes minutes. */
-    private static final Duration COUNTING = Duration.ofDays(1);
     private static final int NOT_FOUND = 404;
 
     @Parameters(arity = "0..1", paramLabel = "BUCKET[/KEY]", description = "The object, or the bucket for a bulk recall.")
@@ -203,33 +195,30 @@ public final class RecallCommand extends ClientCommand {
     }
 
     private int job(AdminClient client, Map<String, Object> request) throws Exception {
-        PrintWriter err = err();
-        RecallJobAnswer begun = client.call(RecallCalls.plan(request));
-        Waiting.Question<RecallJobAnswer> question = () -> client.call(RecallCalls.show(begun.recall()));
-        RecallJobAnswer counted = Waiting.until(now -> !now.state().equals("counting"),
-                System.nanoTime() + COUNTING.toNanos(), begun, question,
-                now -> "%,d objects so far".formatted(now.objects()), err);
+        RecallJobAnswer counted = BulkRecall.count(client, request, err());
         if (plan || counted.isOver()) {
             if (plan) {
-                client.execute(RecallCalls.cancel(begun.recall()));
+                client.execute(RecallCalls.cancel(counted.recall()));
             }
-            answer.print(RecallCounts.addTo(counted), () -> plan(counted));
+            answer.print(RecallCounts.addTo(counted), () -> BulkRecall.plan(counted));
             return ExitCode.DONE;
         }
-        answer.preface(plan(counted).stripTrailing());
+        answer.preface(BulkRecall.plan(counted).stripTrailing());
         try {
-            if (counted.targets().stream().anyMatch(part -> part.restores() > 0 || cost(part).amount() >= 0.01)) {
+            if (counted.targets().stream()
+                    .anyMatch(part -> part.restores() > 0 || BulkRecall.cost(part).amount() >= 0.01)) {
                 confirmation.require("This is paid for.");
             }
         } catch (RefusedException e) {
-            client.execute(RecallCalls.cancel(begun.recall()));
+            client.execute(RecallCalls.cancel(counted.recall()));
             throw e;
         }
-        RecallJobAnswer running = client.call(RecallCalls.resume(begun.recall()));
-        ActivityWatch watch = new ActivityWatch(client, one -> one.run().equals(begun.recall()));
+        RecallJobAnswer running = client.call(RecallCalls.resume(counted.recall()));
+        ActivityWatch watch = new ActivityWatch(client, one -> one.run().equals(counted.recall()));
         RecallJobAnswer last = waiting.wanted()
-                ? Waiting.until(RecallJobAnswer::isOver, waiting.end(), running, question,
-                        now -> "%,d of %,d objects are not here yet".formatted(now.left(), now.objects()), watch, err)
+                ? Waiting.until(RecallJobAnswer::isOver, waiting.end(), running,
+                        () -> client.call(RecallCalls.show(counted.recall())),
+                        now -> "%,d of %,d objects are not here yet".formatted(now.left(), now.objects()), watch, err())
                 : running;
         if (waiting.wanted() && !last.isOver()) {
             throw late(Plural.count(last.left(), "object", "is", "are"));
@@ -255,70 +244,5 @@ public final class RecallCommand extends ClientCommand {
         before.ifPresent(instant -> request.put("before", instant.toString()));
         request.put("tags", tags);
         return request;
-    }
-
-    /** What there is to bring back, and what that takes. */
-    private static String plan(RecallJobAnswer job) {
-        if (job.objects() == 0 && job.staying() == 0) {
-            return "nothing of this is in a target%s%n".formatted(
-                    job.policy() == null ? "" : "; \"spillway policy list\" lists the policies");
-        }
-        String stay = job.stays().equals(RecallJobAnswer.FOREVER)
-                ? "indefinitely"
-                : "until " + Instant.parse(job.stays()).truncatedTo(ChronoUnit.SECONDS);
-        StringBuilder text = new StringBuilder();
-        for (RecallJobAnswer.Part part : job.targets()) {
-            text.append(
-                    Paragraph.of("%s, %s, %s from target %s%s. %s %s".formatted(Plural.count(part.objects(), "object"),
-                            new DataSize(part.bytes()), part.objects() == 1 ? "comes" : "come", part.target(),
-                            restores(part, job.speed()), download(part),
-                            price(part))));
-        }
-        if (job.objects() > 0) {
-            text.append(Paragraph.of("Rules will leave them here " + stay
-                    + ". Their copies in the target will be deleted after tier.garbage-grace."));
-        }
-        if (job.staying() > 0) {
-            text.append(Paragraph.of("%s here already with a stay, and will stay %s."
-                    .formatted(Plural.count(job.staying(), "object", "is", "are"), stay)));
-        }
-        return text.toString();
-    }
-
-    private static String restores(RecallJobAnswer.Part part, String speed) {
-        return part.restores() == 0
-                ? ""
-                : ". They are in an archive class: about %,d restores are needed, which take %s at the speed %s"
-                        .formatted(
-                                part.restores(), part.hours() == null ? "hours" : "up to " + part.hours() + " hours",
-                                speed);
-    }
-
-    private static String download(RecallJobAnswer.Part part) {
-        RecallJobAnswer.Download download = part.download();
-        Duration time = Duration.ofSeconds(download.seconds());
-        return "The download takes %s and about %s%s, by %s.".formatted(
-                download.leastRequests() == download.mostRequests()
-                        ? Plural.count(download.mostRequests(), "request")
-                        : "%,d to %,d requests".formatted(download.leastRequests(), download.mostRequests()),
-                DurationText.written(time.truncatedTo(time.toDays() > 0
-                        ? ChronoUnit.HOURS
-                        : time.toMinutes() > 0 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS)),
-                part.restores() == 0 ? "" : " more", download.pace());
-    }
-
-    private static String price(RecallJobAnswer.Part part) {
-        if (part.cost() == null) {
-            return "Its prices are not known.";
-        }
-        String early = part.early() == null || part.early() < 0.01
-                ? ""
-                : " What was there for less than %d days is paid for until then: up to %s more.".formatted(
-                        part.leastDays(), Money.of(part.early()).text(String.valueOf(part.currency())));
-        return "It costs " + cost(part).text(String.valueOf(part.currency())) + "." + early;
-    }
-
-    private static Money cost(RecallJobAnswer.Part part) {
-        return part.cost() == null ? Money.ZERO : new Money(part.cost(), part.complete());
     }
 }

@@ -67,17 +67,34 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
             }
         }
         for (ObjectLink folder : folders) {
-            RecallJobAnswer job = count(folder);
-            // The number of open plans is limited, and this one may never be confirmed.
-            visit.execute(RecallCalls.cancel(job.recall()));
-            for (RecallJobAnswer.Part part : job.targets()) {
-                quote.add(part.objects(), part.bytes(),
-                        part.cost() == null || part.currency() == null
-                                ? null
-                                : new HistoryAnswer.Cost(part.cost(), part.currency(), part.complete()));
-            }
+            addTo(quote, visit, selection(folder));
         }
         return quote;
+    }
+
+    /** Prices a recall job with these fields. */
+    public static Quote quote(Visit visit, Map<String, ?> selection) throws UnreachableException, RefusedException {
+        Quote quote = new Quote();
+        addTo(quote, visit, selection);
+        return quote;
+    }
+
+    private static void addTo(Quote quote, Visit visit, Map<String, ?> selection)
+            throws UnreachableException, RefusedException {
+        RecallJobAnswer job = count(visit, selection);
+        // The number of open plans is limited, and this one may never be confirmed.
+        visit.execute(RecallCalls.cancel(job.recall()));
+        for (RecallJobAnswer.Part part : job.targets()) {
+            quote.add(part.objects(), part.bytes(),
+                    part.cost() == null || part.currency() == null
+                            ? null
+                            : new HistoryAnswer.Cost(part.cost(), part.currency(), part.complete()));
+        }
+    }
+
+    public static void start(Visit visit, Map<String, ?> selection) throws UnreachableException, RefusedException {
+        RecallJobAnswer job = count(visit, selection);
+        visit.execute(job.isOver() ? RecallCalls.cancel(job.recall()) : RecallCalls.resume(job.recall()));
     }
 
     void start() throws UnreachableException, RefusedException {
@@ -88,8 +105,7 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
             }
         }
         for (ObjectLink folder : folders) {
-            RecallJobAnswer job = count(folder);
-            visit.execute(job.isOver() ? RecallCalls.cancel(job.recall()) : RecallCalls.resume(job.recall()));
+            start(visit, selection(folder));
         }
         if (busy > 0) {
             throw new RefusedException("Another move is under way for " + Words.count(busy, "object")
@@ -103,13 +119,18 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
                 .filter(entry -> entry.key().equals(object.key()) && entry.target() != null).findFirst();
     }
 
-    private RecallJobAnswer count(ObjectLink folder) throws UnreachableException, RefusedException {
-        RecallJobAnswer job = visit.call(RecallCalls.plan(Map.of("bucket", folder.bucket(), "prefix", folder.key())));
+    private static Map<String, String> selection(ObjectLink folder) {
+        return Map.of("bucket", folder.bucket(), "prefix", folder.key());
+    }
+
+    private static RecallJobAnswer count(Visit visit, Map<String, ?> selection)
+            throws UnreachableException, RefusedException {
+        RecallJobAnswer job = visit.call(RecallCalls.plan(selection));
         for (int polls = 0; job.state().equals("counting"); polls++) {
             if (polls == MAX_POLLS) {
                 visit.execute(RecallCalls.cancel(job.recall()));
                 throw new RefusedException(
-                        "Counting " + folder.key() + " takes too long; use the command spillway object recall.", 503);
+                        "Counting the objects takes too long; use the command spillway object recall.", 503);
             }
             try {
                 Thread.sleep(POLL);

@@ -16,6 +16,7 @@ import io.spillway.admin.call.PolicyCalls;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.insights.Charts;
+import io.spillway.policy.scope.Scope;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 
 /**
@@ -39,6 +40,15 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
             }
         }
         return new Draft(Optional.of(policy), policy.text(), "", List.of());
+    }
+
+    static Draft ofSuggestion(Visit visit, String bucket, String name) throws UnreachableException, RefusedException {
+        return visit.call(PolicyCalls.suggestions(bucket, "")).alternatives().stream()
+                .filter(one -> one.name().equals(name)).findFirst()
+                .map(one -> new Draft(Optional.empty(), one.text(), "", List.of()))
+                .orElseThrow(
+                        () -> new RefusedException("the suggestions have expired; open Insights and ask for them again",
+                                HttpStatus.NOT_FOUND.getCode()));
     }
 
     /** A rule for the objects of a bar on the Insights page. */
@@ -69,12 +79,22 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
             throws UnreachableException, RefusedException {
         String bucket = NamespaceName.local(selected);
         List<PolicyAnswer> policies = List.of(visit.call(PolicyCalls.list()));
-        List<Destination> all = Destination.of(visit, policies, bucket);
+        Optional<PolicyAnswer> capacity = policies.stream().filter(Draft::isForAllAccounts).findFirst();
+        if (rule.freesSpace()) {
+            return new Draft(capacity,
+                    capacity.map(PolicyAnswer::text).orElseGet(
+                            () -> rule.asPolicy(unusedName("capacity", policies), Scope.ANY_ACCOUNT, List.of("*"))),
+                    capacity.isPresent() ? "There is a capacity policy for all accounts already, shown unchanged." : "",
+                    List.of());
+        }
+        List<Destination> all = Destination.of(visit,
+                policies.stream().filter(policy -> !isForAllAccounts(policy)).toList(), bucket);
         Destination chosen = all.stream().filter(one -> one.id().equals(into)).findFirst().orElse(all.getFirst());
         List<Destination> others = all.stream().filter(one -> !one.equals(chosen)).toList();
         if (chosen.policy().isEmpty()) {
             return new Draft(Optional.empty(),
-                    rule.asPolicy(unusedName(policies), NamespaceName.local(chosen.account()), chosen.buckets()),
+                    rule.asPolicy(unusedName("archive", policies), NamespaceName.local(chosen.account()),
+                            chosen.buckets()),
                     "", others);
         }
         String active = chosen.policy().get().text();
@@ -101,11 +121,15 @@ public record Draft(Optional<PolicyAnswer> policy, String text, String note, Lis
                 + ", shown unchanged. With the new rule it would be invalid: " + problem + ".", others);
     }
 
+    private static boolean isForAllAccounts(PolicyAnswer policy) {
+        return NamespaceName.local(policy.account()).equals(Scope.ANY_ACCOUNT);
+    }
+
     /** A text with another policy's name would replace that policy. */
-    private static String unusedName(List<PolicyAnswer> policies) {
+    private static String unusedName(String wanted, List<PolicyAnswer> policies) {
         List<String> taken = policies.stream().map(PolicyAnswer::policy).map(NamespaceName::local).toList();
         return IntStream.iterate(1, number -> number + 1)
-                .mapToObj(number -> number == 1 ? "archive" : "archive-" + number).filter(name -> !taken.contains(name))
+                .mapToObj(number -> number == 1 ? wanted : wanted + "-" + number).filter(name -> !taken.contains(name))
                 .findFirst().orElseThrow();
     }
 

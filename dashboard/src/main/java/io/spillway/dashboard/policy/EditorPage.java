@@ -17,6 +17,7 @@ import gg.jte.generated.precompiled.policy.JteeditorGenerated;
 import gg.jte.generated.precompiled.policy.JtelifecycleGenerated;
 import gg.jte.generated.precompiled.policy.JteplanGenerated;
 import gg.jte.generated.precompiled.policy.JtesheetGenerated;
+import gg.jte.generated.precompiled.policy.JtesuggestGenerated;
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
@@ -40,6 +41,7 @@ import io.spillway.admin.Call;
 import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.PolicyAnswer;
+import io.spillway.admin.SuggestionAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.TargetCalls;
@@ -85,6 +87,9 @@ public class EditorPage {
         String bucket = parameter(request, "bucket");
         String into = parameter(request, "into");
         String bar = parameter(request, "bar");
+        if (!parameter(request, "suggestion").isEmpty()) {
+            return Draft.ofSuggestion(visit, bucket, parameter(request, "suggestion"));
+        }
         if (!bar.isEmpty()) {
             return Draft.ofBar(visit, bar, target, bucket, into);
         }
@@ -96,6 +101,14 @@ public class EditorPage {
 
     private static String parameter(HttpRequest<?> request, String name) {
         return request.getParameters().getFirst(name).orElse("");
+    }
+
+    @Get("/suggestions")
+    HttpResponse<String> suggestions(HttpRequest<?> request, @QueryValue String bucket)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        SuggestionAnswer found = visit.call(PolicyCalls.suggestions(bucket, ""));
+        return Visit.show(out -> JtesuggestGenerated.render(out, null, visit, found));
     }
 
     @Post("/check")
@@ -123,7 +136,10 @@ public class EditorPage {
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         forget(visit, PolicyCalls::discardSimulation, form.getOrDefault("bill", ""));
-        return ofAText(() -> show(visit, visit.call(PolicyCalls.startSimulation(text(form)))));
+        double readRate = Optional.ofNullable(form.get("readRate")).filter(rate -> rate.matches("\\d\\.\\d+(E-\\d+)?"))
+                .map(Double::valueOf).orElse(0.0);
+        return ofAText(() -> show(visit,
+                visit.call(PolicyCalls.startSimulation(Map.of("text", text(form), "readRate", readRate)))));
     }
 
     private interface Answer {

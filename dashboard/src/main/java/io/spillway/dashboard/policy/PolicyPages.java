@@ -1,11 +1,13 @@
 package io.spillway.dashboard.policy;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import gg.jte.generated.precompiled.policy.JteplanGenerated;
 import gg.jte.generated.precompiled.policy.JtepoliciesGenerated;
 import gg.jte.generated.precompiled.policy.JtepolicyGenerated;
+import gg.jte.generated.precompiled.policy.JtewayBackGenerated;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.MediaType;
@@ -28,6 +30,7 @@ import io.spillway.admin.call.PolicyCalls;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
 import io.spillway.dashboard.Words;
+import io.spillway.dashboard.objects.SelectionRecall;
 
 /** Which rules are in force, when they run, and what came of it. */
 @Controller("/policies")
@@ -89,6 +92,21 @@ public class PolicyPages {
     HttpResponse<String> run(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(PolicyCalls.startRun(name));
+        return Visit.go("/work");
+    }
+
+    /** Prices the recall of what later versions have moved, and this one would keep local. */
+    @Post("/{name}/versions/{version}/quote")
+    HttpResponse<String> quote(HttpRequest<?> request, @PathVariable String name, @PathVariable long version)
+            throws UnreachableException, RefusedException {
+        var quote = SelectionRecall.quote(PageAccess.visit(request), Map.of("policy", name, "rollbackTo", version));
+        return Visit.show(out -> JtewayBackGenerated.render(out, null, name, version, quote));
+    }
+
+    @Post("/{name}/versions/{version}/recall")
+    HttpResponse<String> recall(HttpRequest<?> request, @PathVariable String name, @PathVariable long version)
+            throws UnreachableException, RefusedException {
+        SelectionRecall.start(PageAccess.visit(request), Map.of("policy", name, "rollbackTo", version));
         return Visit.go("/work");
     }
 

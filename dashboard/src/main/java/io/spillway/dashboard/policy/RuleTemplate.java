@@ -18,6 +18,7 @@ import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 public record RuleTemplate(String name, String description, String condition, String action) {
 
     static final String TIER = "{ tier: TARGET }";
+    private static final String FULL = "pool.used > 0.80";
     private static final String HOLD = "{ hold: {} }";
     private static final String EXPIRE = "{ expire: {} }";
 
@@ -43,9 +44,16 @@ public record RuleTemplate(String name, String description, String condition, St
                     "object.key.startsWith(\"logs/\") && object.age > days(365)", EXPIRE),
             new RuleTemplate("keep five versions", "Deletes all but the five latest versions of each object.",
                     "object.versions > 5", EXPIRE),
+            new RuleTemplate("keep disks under 80%",
+                    "Moves the coldest objects of all buckets when the disks fill up, beside the buckets' own policies.",
+                    FULL, TIER),
             new RuleTemplate("protect",
                     "Copies every write to the target within a minute, and keeps 7 days of history.",
                     "", PROTECT));
+
+    boolean freesSpace() {
+        return condition.equals(FULL);
+    }
 
     public boolean deletes() {
         return action.equals(EXPIRE);
@@ -114,8 +122,9 @@ public record RuleTemplate(String name, String description, String condition, St
     /** A folded scalar needs no escapes, and YAML reads each of its line breaks as the space that it replaces. */
     private String block(String ruleName, int indent) {
         String folded = condition.replaceAll("(?<! ) (?=&& |\\|\\| )", "\n    ");
-        return ("- name: " + scalar(ruleName) + "\n  when: >-\n    " + folded + "\n  then: " + action).replace("\n",
-                "\n" + " ".repeat(indent));
+        return ("- name: " + scalar(ruleName) + "\n  when: >-\n    " + folded
+                + (freesSpace() ? "\n  until: pool.used < 0.70" : "") + "\n  then: " + action).replace("\n",
+                        "\n" + " ".repeat(indent));
     }
 
     private static String scalar(String text) {

@@ -129,7 +129,15 @@ class FirstMovePagesIT {
         console.screenshot("editor-deletes");
         fill(Map.of("text", page.locator("textarea").inputValue().replace("365", "3650")));
         shows("#plan button.danger", "delete objects as they become due");
-        console.readable(Map.of("insights", "/insights"));
+        console.readable(Map.of("insights", "/insights", "suggestions", "/editor/suggestions?bucket=media"));
+
+        console.go("/editor/suggestions?bucket=media");
+        shows("#suggestions section:last-child", "Estimate for the next 12 months");
+        click("Edit the cautious policy");
+        shows("#check", "a bucket has one policy");
+        console.go("/policies");
+        click("Keep disks under 80%");
+        shows("#check", "The policy is valid");
     }
 
     /** A second appliance is the S3 service. */

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 import io.spillway.policy.Budget;
+import io.spillway.policy.CapacityPolicy;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Protection;
 import io.spillway.policy.Rule;
@@ -175,12 +176,18 @@ public final class PolicyChecker {
                             + "\" contradicts \"requires: { site: " + site
                             + " }\": a site that gets the changes of a bucket deletes what is deleted here",
                             "leave \"replicate\" out; site " + site + " then keeps what it has"));
-            return name.isEmpty() || applies.isEmpty() || (rules.isEmpty() && !protect.isOn())
+            Optional<Policy> policy = name.isEmpty() || applies.isEmpty() || (rules.isEmpty() && !protect.isOn())
                     ? Optional.empty()
                     : Optional
                             .of(new Policy(name.get(), applies.get(), replicate, strict, run, window, budget, minStay,
                                     brake, protect, rules.stream().map(
                                             rule -> rule.after(minStay)).toList()));
+            if (problems.isEmpty() && policy
+                    .filter(read -> read.applies().beside() && !CapacityPolicy.onlyFreesSpace(read)).isPresent()) {
+                problems.add(fields.at("applies"), "a policy for all accounts can only free space",
+                        "give it a rule on pool.used or pool.free, and holds at most; other rules, \"protect\" and \"replicate\" need one account");
+            }
+            return policy;
         });
     }
 
@@ -240,12 +247,13 @@ public final class PolicyChecker {
                     : Optional.of(DEFAULT_ACCOUNT);
             List<Glob> globs = fields.requiredList("containers", APPLIES_REMEDY).map(
                     items -> globs(fields, items, problems)).orElse(List.of());
-            return account.filter(_ -> !globs.isEmpty()).map(name -> new Scope(name, globs));
+            return account.filter(_ -> !globs.isEmpty())
+                    .map(name -> new Scope(name, globs, name.equals(Scope.ANY_ACCOUNT)));
         });
     }
 
     private static Optional<String> account(Yaml.Scalar scalar, Problems problems) {
-        if (ACCOUNT.matcher(scalar.text()).matches()) {
+        if (scalar.text().equals(Scope.ANY_ACCOUNT) || ACCOUNT.matcher(scalar.text()).matches()) {
             return Optional.of(scalar.text());
         }
         problems.add(scalar.at(), "\"" + scalar.text() + "\" cannot be an account",

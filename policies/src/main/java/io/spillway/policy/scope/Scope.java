@@ -3,14 +3,22 @@ package io.spillway.policy.scope;
 import java.util.List;
 import java.util.Optional;
 
-/** The containers of one account that a policy applies to. */
-public record Scope(String account, List<Glob> containers) {
-    private static final String ANY_ACCOUNT = "*";
+/**
+ * The containers that a policy applies to.
+ *
+ * @param beside whether it is a capacity policy for all accounts, which stands beside the containers' own policies
+ */
+public record Scope(String account, List<Glob> containers, boolean beside) {
+    public static final String ANY_ACCOUNT = "*";
     /** All containers of a namespace. No policy can say that; it is for one of which nobody knows what it is for. */
     public static final Scope EVERYTHING = new Scope(ANY_ACCOUNT, List.of(new Glob("*")));
 
     public Scope {
         containers = List.copyOf(containers);
+    }
+
+    public Scope(String account, List<Glob> containers) {
+        this(account, containers, false);
     }
 
     public boolean covers(String otherAccount, String container) {
@@ -19,7 +27,7 @@ public record Scope(String account, List<Glob> containers) {
 
     /** The first pair of globs that some container's name would match both; empty when no container can be in both scopes. */
     public Optional<Overlap> overlapWith(Scope other) {
-        if (!concerns(other.account) && !other.concerns(account)) {
+        if (beside != other.beside || !concerns(other.account) && !other.concerns(account)) {
             return Optional.empty();
         }
         return containers.stream().flatMap(mine -> other.containers.stream().filter(mine::overlaps).map(
@@ -32,7 +40,7 @@ public record Scope(String account, List<Glob> containers) {
                 || other.containers.stream().noneMatch(theirs -> theirs.includes(mine))).findFirst();
     }
 
-    private boolean concerns(String other) {
+    public boolean concerns(String other) {
         return account.equals(other) || account.equals(QualifiedName.prefix(other) + ANY_ACCOUNT);
     }
 

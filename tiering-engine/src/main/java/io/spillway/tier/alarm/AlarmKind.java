@@ -93,6 +93,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
                     "$1 skipped objects in its last run", "Correct the cause; the next run retries"),
             new AlarmKind(WARNING, "targets of (policy .+)", "/policies",
                     "$1 cannot move objects to one of its targets", "Name another target"),
+            new AlarmKind(WARNING, "goal of (policy .+)", "/policies",
+                    "$1 cannot free enough space", "Let its rule match more objects, raise its budget, or add capacity"),
             new AlarmKind(WARNING, "site of (policy .+)", "/policies",
                     "$1 replicates nothing", "Add the site, or correct its name in the policy"),
             new AlarmKind(WARNING, "expiry in bucket (\\S+) by policy .+", "/objects/$1/expired",

@@ -84,7 +84,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
         var former = new FormerCopies(directory.objects(), ports.targets(), clock);
         var requests = new RecallRequests(directory.candidates(), directory.transitions(), journal,
                 ports.store().chunks(), former, recalls);
-        var jobs = new RecallJobs(new RecallWalk(directory.candidates(), directory.transitions()),
+        var jobs = new RecallJobs(new RecallWalk(directory.candidates(), directory.transitions(), ports.policies()),
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, planned),
                 moves::limits, name -> breaker.outage(ports.targets(), name),
                 new JobRunner.Host(directory.texts(), node.turn()::isOurs, clock), tools.random());

@@ -17,6 +17,7 @@ import io.spillway.policy.Rule;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.PolicyRun;
+import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
 import org.slf4j.Logger;
@@ -131,12 +132,16 @@ final class GroupRuns {
 
     private RunReport runHere(RunRequest request, RunCourse course, Consumer<ContainerEntry> braked)
             throws ObjectStoreException {
+        PressureRelief.Pressed pressed = parts.relief().apply(request, releasedElsewhere);
         RunReport report = new PolicyRun(ports.directory().candidates(), parts.journal(), ports.targets(),
-                parts.relief().apply(request, releasedElsewhere),
+                pressed.request(),
                 parts.spending().allowance(request.policy().policy()),
                 new Expirer(ports.directory().expiry(), ports.copies(),
                         ports.policies()::newest, ports.directory().time(), braked, request.policy()),
                 course).run();
+        String goal = PressureRelief.goalOf(request.policy().policy().name());
+        pressed.shortfall(report).ifPresentOrElse(why -> parts.alarms().raise(goal, why),
+                () -> parts.alarms().clear(goal));
         wake.run();
         return report;
     }

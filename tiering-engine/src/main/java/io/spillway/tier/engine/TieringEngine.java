@@ -51,6 +51,7 @@ import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.retention.HistoryLocks;
 import io.spillway.tier.retention.RetentionGaps;
 import io.spillway.tier.run.IntentCounts;
+import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.run.RequestedMoves;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
@@ -296,7 +297,7 @@ public final class TieringEngine implements AutoCloseable {
         List<Glob> left = new ArrayList<>(scope.containers());
         List<ContainerEntry> page = ports.directory().candidates().containers(Optional.empty(), CONTAINERS);
         while (!page.isEmpty() && !left.isEmpty()) {
-            page.stream().filter(container -> container.account().value().equals(scope.account()))
+            page.stream().filter(container -> scope.concerns(container.account().value()))
                     .forEach(container -> left.removeIf(glob -> glob.matches(container.name().value())));
             page = ports.directory().candidates().containers(Optional.of(page.getLast().name()), CONTAINERS);
         }
@@ -322,6 +323,15 @@ public final class TieringEngine implements AutoCloseable {
         return parts.relief()
                 .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING), engines::releasedElsewhere)
                 .policy().policy();
+    }
+
+    /** Whether a rule of the policy has space to free now. If none has, its alarm ends. */
+    public boolean isUnderPressure(Policy policy) throws ObjectStoreException {
+        boolean on = parts.relief().isOn(policy);
+        if (!on) {
+            parts.alarms().clear(PressureRelief.goalOf(policy.name()));
+        }
+        return on;
     }
 
     /** See {@link Spending#spent}. */

@@ -282,7 +282,9 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
                 : Optional.empty();
         Optional<Due> later = moves
                 .flatMap(due -> pass.heldBack(due, candidate).map(until -> new Due(until, due.rule(), due.then())));
-        boolean holdEnds = before.filter(Action.Hold.class::isInstance).isPresent()
+        // The holds of a capacity policy bind only itself.
+        boolean holdEnds = (to.isPresent() || !from.orElseThrow().policy().applies().beside())
+                && before.filter(Action.Hold.class::isInstance).isPresent()
                 && then.filter(Action.Hold.class::isInstance).isEmpty();
         boolean moveEnds = facts.place().isCurrent() && open.isPresent()
                 && isGivenUp(container, candidate, facts, open.get());

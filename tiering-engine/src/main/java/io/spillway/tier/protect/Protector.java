@@ -113,7 +113,8 @@ public final class Protector implements AutoCloseable {
         Set<ContainerRef> on = new HashSet<>();
         if (!ports.turn().peers().led().isEmpty()) {
             ports.turn().peers().awaitRoot();
-            List<PolicyVersion> policies = ports.policies().inForce();
+            List<PolicyVersion> policies = ports.policies().inForce().stream()
+                    .filter(version -> !version.policy().applies().beside()).toList();
             Map<ContainerRef, ProtectedList.Entry> listed = list.all();
             if (!listed.isEmpty() || policies.stream().anyMatch(version -> version.policy().protect().isOn())) {
                 GovernedContainers.each(ports.led(), _ -> true, Optional.empty(), bucket -> {

@@ -44,6 +44,7 @@ final class RecallJobText {
         selection.since().ifPresent(since -> add(lines, "since", since));
         selection.before().ifPresent(before -> add(lines, "before", before));
         selection.tags().forEach(tag -> add(lines, TAG + URLEncoder.encode(tag, StandardCharsets.UTF_8), ""));
+        selection.rollbackTo().ifPresent(version -> add(lines, "rollback-to", version));
         add(lines, "with-staying", selection.staying());
         add(lines, "staying", job.staying());
         add(lines, "stays", job.stays());
@@ -85,7 +86,7 @@ final class RecallJobText {
                 find(values, "before").map(Instant::parse),
                 values.keySet().stream().filter(name -> name.startsWith(TAG)).sorted()
                         .map(name -> URLDecoder.decode(name.substring(TAG.length()), StandardCharsets.UTF_8)).toList(),
-                Boolean.parseBoolean(values.get("with-staying")));
+                Boolean.parseBoolean(values.get("with-staying")), find(values, "rollback-to").map(Long::valueOf));
         Map<String, Amount> found = new HashMap<>();
         values.forEach((name, value) -> {
             if (name.startsWith(TARGET)) {

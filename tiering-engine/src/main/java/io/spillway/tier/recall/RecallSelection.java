@@ -24,10 +24,12 @@ import io.spillway.cluster.api.transition.TransitionState;
  * @param tags that they have: each a key, or a key, {@code =} and its value
  * @param staying whether a stay was named. Only then it replaces a longer one, and those that are here already with a stay get it too;
  *        only keys and tags find such
+ * @param rollbackTo a version of the policy: only what later ones have moved, and it would keep local
  */
 public record RecallSelection(NamespaceName namespace, Optional<ContainerEntry> bucket, String prefix,
         Optional<String> policy,
-        Optional<String> rule, Optional<Instant> since, Optional<Instant> before, List<String> tags, boolean staying) {
+        Optional<String> rule, Optional<Instant> since, Optional<Instant> before, List<String> tags, boolean staying,
+        Optional<Long> rollbackTo) {
     /** A step of a timeline is called after it. */
     private static final String TIMELINE_STEP = ", after ";
 
@@ -46,6 +48,13 @@ public record RecallSelection(NamespaceName namespace, Optional<ContainerEntry> 
             throw new IllegalArgumentException(
                     "name a bucket, a policy, a time or a tag, since this selects every object");
         }
+    }
+
+    public RecallSelection(NamespaceName namespace, Optional<ContainerEntry> bucket, String prefix,
+            Optional<String> policy,
+            Optional<String> rule, Optional<Instant> since, Optional<Instant> before, List<String> tags,
+            boolean staying) {
+        this(namespace, bucket, prefix, policy, rule, since, before, tags, staying, Optional.empty());
     }
 
     /** Whether it matters what moved an object. */
@@ -73,6 +82,7 @@ public record RecallSelection(NamespaceName namespace, Optional<ContainerEntry> 
 
     private boolean isOfRule(Cause cause) {
         return cause instanceof Cause.ByRule by && policy.equals(Optional.of(by.policy()))
+                && by.policyVersion() > rollbackTo.orElse(Long.MIN_VALUE)
                 && (rule.isEmpty() || rule.get().equals(by.rule()) || by.rule().startsWith(rule.get() + TIMELINE_STEP));
     }
 }

@@ -20,7 +20,14 @@ import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.policy.Policy;
+import io.spillway.policy.Rule;
+import io.spillway.policy.evaluation.Evaluator;
+import io.spillway.policy.fact.Facts;
 import io.spillway.policy.predicate.Predicate;
+import io.spillway.tier.run.FolderFacts;
+import io.spillway.tier.run.GovernedContainers;
+import io.spillway.tier.run.PolicyVersions;
 
 /** Finds the objects of a selection that are in a target: by their keys, or by the moves that brought them there. */
 public final class RecallWalk {
@@ -30,8 +37,10 @@ public final class RecallWalk {
 
     private final Candidates candidates;
     private final Transitions transitions;
+    private final PolicyVersions policies;
 
-    public RecallWalk(Candidates candidates, Transitions transitions) {
+    public RecallWalk(Candidates candidates, Transitions transitions, PolicyVersions policies) {
+        this.policies = policies;
         this.candidates = candidates;
         this.transitions = transitions;
     }
@@ -76,12 +85,21 @@ public final class RecallWalk {
         if (selection.asksForMoves()) {
             List<Intent> page = transitions.all(container, after(selection, from), PAGE);
             List<Found> moved = new ArrayList<>();
+            Optional<Policy.PolicyVersion> earlier = selection.rollbackTo()
+                    .flatMap(number -> policies.version(selection.policy().orElseThrow(), number))
+                    .filter(version -> GovernedContainers.governs(version, entry.get()));
+            var folders = new FolderFacts(candidates, entry.get(),
+                    earlier.stream().map(Policy.PolicyVersion::policy).toArray(Policy[]::new));
             for (Intent intent : page) {
                 if (selection.isMoved(intent)) {
                     // What a move knows of its object has no tags and no stay, since those may change.
-                    candidates.exact(container, intent.generation().key(), intent.generation().version())
-                            .filter(object -> selection.isTagged(object.tags()))
-                            .ifPresent(object -> moved.add(found(intent, object)));
+                    Optional<Candidate> object = candidates
+                            .exact(container, intent.generation().key(), intent.generation().version())
+                            .filter(found -> selection.isTagged(found.tags()));
+                    if (object.isPresent() && (earlier.isEmpty()
+                            || keepsLocal(earlier.get(), intent, folders.of(object.get()), job.begun()))) {
+                        moved.add(found(intent, object.get()));
+                    }
                 }
             }
             return new Page(Optional.of(container), moved, List.of(),
@@ -101,6 +119,14 @@ public final class RecallWalk {
                 Optional.of(page.isEmpty()
                         ? new Position(bucket, container.value(), VersionId.NULL.value(), true)
                         : new Position(bucket, container.value(), page.getLast().generation().key().value(), false)));
+    }
+
+    private boolean keepsLocal(Policy.PolicyVersion version, Intent move, Facts facts, Instant now)
+            throws ObjectStoreException {
+        Facts.Place place = candidates.place(move.container(), move.generation().key(), move.generation().version())
+                .orElse(Facts.Place.CURRENT);
+        return Evaluator.evaluate(version, facts.withPlace(place), now).action()
+                .filter(then -> then instanceof Rule.Action.Tier || then instanceof Rule.Action.Expire).isEmpty();
     }
 
     private static List<Found> found(RecallSelection selection, List<Candidate> page) {

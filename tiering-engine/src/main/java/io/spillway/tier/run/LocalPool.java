@@ -1,6 +1,7 @@
 package io.spillway.tier.run;
 
 import java.time.Duration;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 import io.spillway.policy.fact.PoolUse;
@@ -10,5 +11,6 @@ import io.spillway.policy.fact.PoolUse;
  *
  * @param use how full they are now
  * @param lag how long a released object's bytes still take room
+ * @param overhead bytes on the volumes for each byte of an object, by the default storage policy
  */
-public record LocalPool(Supplier<PoolUse> use, Duration lag) {}
+public record LocalPool(Supplier<PoolUse> use, Duration lag, DoubleSupplier overhead) {}

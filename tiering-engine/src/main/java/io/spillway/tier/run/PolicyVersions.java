@@ -11,6 +11,11 @@ public interface PolicyVersions {
     /** The version that is in force; empty if no policy of this name is. */
     Optional<PolicyVersion> newest(String policy);
 
+    /** A version that is or was in force. */
+    default Optional<PolicyVersion> version(String policy, long number) {
+        return newest(policy).filter(version -> version.number() == number);
+    }
+
     /** The newest version of every policy, without the lifecycles that S3 clients have set. */
     List<PolicyVersion> inForce();
 

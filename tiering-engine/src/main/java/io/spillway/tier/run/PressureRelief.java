@@ -19,6 +19,8 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
@@ -101,23 +103,53 @@ public final class PressureRelief {
         released.removeIf(one -> one.at().plus(pool.lag()).isBefore(now));
     }
 
-    /** The same run, with the rules that make room now. */
-    public synchronized RunRequest apply(RunRequest request, LongSupplier releasedElsewhere)
+    /**
+     * A run with the rules that make room now.
+     *
+     * @param shortfall why they will not reach their low mark
+     */
+    public record Pressed(RunRequest request, Optional<String> shortfall) {
+        /** Also where a budget or a target has kept the run from planning what it chose. */
+        public Optional<String> shortfall(RunReport report) {
+            Set<String> rules = pressures(request.policy().policy()).keySet();
+            return report.problems().stream().map(RunReport.Problem::text).findFirst()
+                    .filter(_ -> report.rules().stream()
+                            .anyMatch(rule -> rules.contains(rule.rule()) && rule.planned() < rule.matched()))
+                    .or(() -> shortfall);
+        }
+    }
+
+    /** The subject of the alarm about a shortfall. */
+    public static String goalOf(String policy) {
+        return "goal of policy " + policy;
+    }
+
+    /** Whether a rule is between its marks. A bucket's own policy notes that only in its runs. */
+    public boolean isOn(Policy policy) throws ObjectStoreException {
+        Map<String, Pressure> pressures = pressures(policy);
+        return !pressures.isEmpty()
+                && !on(policy, pressures, pool.use().get(), policy.applies().beside() ? texts : copyOfLatch(policy))
+                        .isEmpty();
+    }
+
+    public synchronized Pressed apply(RunRequest request, LongSupplier releasedElsewhere)
             throws ObjectStoreException {
         return press(request, releasedElsewhere, texts);
     }
 
     /** What {@link #apply} would return now. It stores nothing, and keeps no run or release waiting. */
     public RunRequest preview(RunRequest request, LongSupplier releasedElsewhere) throws ObjectStoreException {
-        String name = NAME + request.policy().policy().name();
-        KeptTexts copy = new KeptTexts.InMemoryTexts();
-        copy.put(name, texts.find(name));
-        return press(request, releasedElsewhere, copy);
+        return press(request, releasedElsewhere, copyOfLatch(request.policy().policy())).request();
     }
 
-    private RunRequest press(RunRequest request, LongSupplier releasedElsewhere, KeptTexts latches)
-            throws ObjectStoreException {
-        Policy policy = request.policy().policy();
+    private KeptTexts copyOfLatch(Policy policy) throws ObjectStoreException {
+        String name = NAME + policy.name();
+        KeptTexts copy = new KeptTexts.InMemoryTexts();
+        copy.put(name, texts.find(name));
+        return copy;
+    }
+
+    private static Map<String, Pressure> pressures(Policy policy) {
         Map<String, Pressure> pressures = new LinkedHashMap<>();
         for (Rule rule : policy.rules()) {
             Pressure pressure = rule.pressure();
@@ -125,22 +157,33 @@ public final class PressureRelief {
                 pressures.put(rule.name(), pressure);
             }
         }
+        return pressures;
+    }
+
+    private Pressed press(RunRequest request, LongSupplier releasedElsewhere, KeptTexts latches)
+            throws ObjectStoreException {
+        Policy policy = request.policy().policy();
+        Map<String, Pressure> pressures = pressures(policy);
         if (pressures.isEmpty()) {
-            return request;
+            return new Pressed(request, Optional.empty());
         }
         PoolUse use = pool.use().get();
-        Set<String> on = on(request, pressures, use, latches);
+        Set<String> on = on(policy, pressures, use, latches);
         if (on.isEmpty()) {
-            return request;
+            return new Pressed(request, Optional.empty());
         }
         long leaving = leaving() + releasedElsewhere.getAsLong();
         Map<String, Coldest> chosen = new LinkedHashMap<>();
         pressures.forEach((rule, pressure) -> {
             if (on.contains(rule)) {
-                chosen.put(rule, new Coldest(pressure.excess(use) - leaving));
+                chosen.put(rule,
+                        new Coldest((long) Math.ceil(pressure.excess(use) / pool.overhead().getAsDouble()) - leaving));
             }
         });
-        choose(with(request, policy.pressed(on)), chosen);
+        if (chosen.values().stream().anyMatch(coldest -> coldest.needed > 0)) {
+            choose(with(request, policy.pressed(on)), chosen);
+        }
+        long needed = chosen.values().stream().mapToLong(coldest -> coldest.needed).max().orElseThrow();
         long moved = 0;
         Map<String, Predicate> bounds = new LinkedHashMap<>();
         for (var entry : chosen.entrySet()) {
@@ -149,7 +192,12 @@ public final class PressureRelief {
             entry.getValue().warmest().ifPresent(start -> bounds.put(entry.getKey(), new Predicate.ElapsedIs(
                     ElapsedFact.IDLE, Relation.GREATER_OR_EQUAL, Duration.between(start, request.instant()))));
         }
-        return with(request, policy.pressed(bounds.keySet()).narrowed(bounds));
+        return new Pressed(with(request, policy.pressed(bounds.keySet()).narrowed(bounds)), moved >= needed
+                ? Optional.empty()
+                : Optional.of(
+                        ("the pool is %.0f%% full, and %s more would have to go than its rules can move. The rest is held, matches no"
+                                + " rule, is in old versions or other buckets, or is not Spillway's")
+                                .formatted(100 * use.used(), new DataSize(needed - moved))));
     }
 
     private static RunRequest with(RunRequest request, Policy policy) {
@@ -157,9 +205,9 @@ public final class PressureRelief {
                 RunRequest.Reach.EVERYTHING);
     }
 
-    private static Set<String> on(RunRequest request, Map<String, Pressure> pressures, PoolUse use, KeptTexts texts)
+    private static Set<String> on(Policy policy, Map<String, Pressure> pressures, PoolUse use, KeptTexts texts)
             throws ObjectStoreException {
-        String name = NAME + request.policy().policy().name();
+        String name = NAME + policy.name();
         Set<String> before = texts.find(name).stream().flatMap(String::lines).collect(Collectors.toSet());
         Set<String> on = new TreeSet<>();
         pressures.forEach((rule, pressure) -> {

@@ -125,6 +125,7 @@ public final class TestNode implements AutoCloseable {
     private volatile boolean frozen;
     private volatile boolean clients;
     private volatile Function<String, Optional<MovePrice>> prices = _ -> Optional.empty();
+    private volatile int overhead = 1;
     private volatile PoolUse room = new PoolUse(1 << 30, 1 << 30);
 
     /** What a test may change of a node. */
@@ -273,7 +274,7 @@ public final class TestNode implements AutoCloseable {
         var view = TestPorts.directory(cluster, damaged, large, reads);
         var ports = new TieringPorts(view,
                 new TieringPorts.Store(((ClusterObjectStore) cluster.store()).storedBytes(), cluster.localChunks(),
-                        new LocalPool(() -> room, Duration.ofHours(1)), () -> clients),
+                        new LocalPool(() -> room, Duration.ofHours(1), () -> overhead), () -> clients),
                 new All(List.of(target, other, Target.pair(target, other, pair), third,
                         Target.pair(other, third, otherPair)), emptied, alone),
                 new OnePolicy(), SiteCopies.NONE,
@@ -412,6 +413,11 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Sets how full the volumes are, whatever they hold. */
+    public void room(long total, long free, int copies) {
+        room(total, free);
+        overhead = copies;
+    }
+
     public void room(long total, long free) {
         room = new PoolUse(total, free);
     }

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.FolderTarget;
@@ -201,5 +202,24 @@ class MakingRoomTest {
         assertThat(planned(out)).isZero();
         node.clock().advance(Duration.ofMinutes(5));
         assertThat(planned(out)).isEqualTo(1);
+    }
+
+    @Test
+    void eachCopyOfAnObjectCountsAsFreed() throws Exception {
+        node.room(TOTAL, 100_000, 2);
+        assertThat(planned(ROOM)).isEqualTo(4);
+        assertThat(node.engine().alarms()).isEmpty();
+    }
+
+    @Test
+    void anAlarmLastsWhileTheLowMarkIsOutOfReach() throws Exception {
+        node.room(10 * TOTAL, TOTAL);
+        assertThat(planned(ROOM)).isEqualTo(20);
+        assertThat(node.engine().alarms()).singleElement().extracting(Alarm::message).asString().contains("90% full",
+                "1.0 MiB more");
+
+        node.room(10 * TOTAL, 3 * TOTAL);
+        assertThat(node.engine().isUnderPressure(ROOM.policy())).isFalse();
+        assertThat(node.engine().alarms()).isEmpty();
     }
 }

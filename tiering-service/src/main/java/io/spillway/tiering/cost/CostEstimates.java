@@ -142,7 +142,9 @@ public final class CostEstimates implements AutoCloseable {
 
     /** The policies in force, and the buckets that none governs: data that comes there fills the disks as well. */
     private List<PolicyBill> everything(Terms terms) {
-        List<PolicyVersion> inForce = policies.running();
+        // A capacity policy for all accounts would count every bucket a second time.
+        List<PolicyVersion> inForce = policies.running().stream()
+                .filter(version -> !version.policy().applies().beside()).toList();
         List<PolicyBill> bills = new ArrayList<>(inForce.stream().map(version -> PolicyBill.of(candidates, version,
                 terms)).toList());
         bills.add(new PolicyBill(candidates, container -> inForce.stream().noneMatch(

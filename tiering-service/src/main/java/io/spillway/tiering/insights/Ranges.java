@@ -12,7 +12,14 @@ import io.spillway.tiering.insights.Histogram.Bar;
 /** Counts objects in fixed ranges of a numeric attribute. A range includes its lower bound. */
 final class Ranges {
 
-    private record Bound(long value, String label, String literal) {}
+    static final List<Bound> DAYS = List.of(days(7, "7 days"), days(30, "30 days"), days(90, "90 days"),
+            days(365, "1 year"), days(1095, "3 years"));
+    /** 128 KiB is the minimum billable size of S3's infrequent-access classes, and 16 MiB the default pack size. */
+    static final List<Bound> BYTES = List.of(bytes(4L << 10, "4 KiB"), bytes(128L << 10, "128 KiB"),
+            bytes(1L << 20, "1 MiB"), bytes(16L << 20, "16 MiB"), bytes(128L << 20, "128 MiB"),
+            bytes(1L << 30, "1 GiB"));
+
+    record Bound(long value, String label, String literal) {}
 
     private final String dimension;
     private final List<Bound> bounds;
@@ -27,19 +34,15 @@ final class Ranges {
     }
 
     static Ranges ofDays(String dimension) {
-        return new Ranges(dimension, List.of(days(7, "7 days"), days(30, "30 days"), days(90, "90 days"),
-                days(365, "1 year"), days(1095, "3 years")));
+        return new Ranges(dimension, DAYS);
     }
 
     private static Bound days(int days, String label) {
         return new Bound(days, label, "days(" + days + ")");
     }
 
-    /** 128 KiB is the minimum billable size of S3's infrequent-access classes, and 16 MiB the default pack size. */
     static Ranges ofBytes() {
-        return new Ranges("size",
-                List.of(bytes(4L << 10, "4 KiB"), bytes(128L << 10, "128 KiB"), bytes(1L << 20, "1 MiB"),
-                        bytes(16L << 20, "16 MiB"), bytes(128L << 20, "128 MiB"), bytes(1L << 30, "1 GiB")));
+        return new Ranges("size", BYTES);
     }
 
     private static Bound bytes(long bytes, String label) {

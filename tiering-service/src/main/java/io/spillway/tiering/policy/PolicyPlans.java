@@ -32,6 +32,7 @@ import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.plan.PolicyPlan.Amount;
 import io.spillway.tier.plan.PolicyPlan.Buckets;
 import io.spillway.tier.plan.PolicyPlan.Found;
+import io.spillway.tier.run.PressureRelief;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.BillRequest;
 import io.spillway.tiering.cost.price.PriceCatalog;
@@ -204,8 +205,13 @@ public final class PolicyPlans implements AutoCloseable {
         return warnings;
     }
 
-    private static List<String> unprotected(Policy policy) {
-        return policy.protect().target().stream().flatMap(target -> policy.rules().stream()
+    private List<String> unprotected(Policy policy) {
+        Stream<Policy> protecting = policy.applies().beside()
+                ? policies.inForce().stream().map(PolicyVersion::policy)
+                        .filter(other -> policy.applies().concerns(other.applies().account()))
+                : Stream.of(policy);
+        return protecting.flatMap(one -> one.protect().target().stream()).distinct().flatMap(target -> policy.rules()
+                .stream()
                 .filter(rule -> rule.then() instanceof Action.Tier tier && !tier.targets().contains(target))
                 .map(rule -> "objects that rule \"%s\" moves lose their copy in target %s, and count as protected by the rule's target. If that is not off-site, name both: tier: [%s, OTHER]"
                         .formatted(rule.name(), target, target)))
@@ -264,6 +270,7 @@ public final class PolicyPlans implements AutoCloseable {
             engine.alarmBook().clear("policy " + planned.change().policy());
             engine.alarmBook().clear(PolicyScheduler.failed(planned.change().policy()));
             engine.alarmBook().clear(PolicyRegistry.targetsOf(planned.change().policy()));
+            engine.alarmBook().clear(PressureRelief.goalOf(planned.change().policy()));
             engine.alarmBook().clear(PolicyRegistry.siteOf(planned.change().policy()));
             engine.lookAtBrakes();
             protect();

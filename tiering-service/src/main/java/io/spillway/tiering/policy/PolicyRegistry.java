@@ -3,6 +3,7 @@ package io.spillway.tiering.policy;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -27,6 +29,7 @@ import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.RegistryDirectory;
 import io.spillway.cluster.registry.SyncRecord;
+import io.spillway.policy.CapacityPolicy;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
@@ -111,12 +114,15 @@ public final class PolicyRegistry implements PolicyVersions {
             throw new TierException(obstacle.get());
         }
         PolicyRecord record = records.register(policy.name(), text);
-        PolicyVersion version = new PolicyVersion(policy, record.number());
+        // A planned capacity policy has the holds of that moment.
+        PolicyVersion version = policy.applies().beside()
+                ? compile(record)
+                : new PolicyVersion(policy, record.number());
         compiled.put(policy.name(), version);
         frozen.remove(policy.name());
         // Only idle policies of the primary can overlap, and this site's own wins.
         overlapping(policy).forEach(this::remove);
-        return version;
+        return below(version);
     }
 
     /** Puts the other site's policy in force. If this site refuses its text, it is frozen and still holds its buckets. */
@@ -143,7 +149,7 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** The version that a text would be, for a plan that changes nothing. */
     public PolicyVersion unregistered(Policy policy) {
-        return new PolicyVersion(policy, records.newest(policy.name()).map(PolicyRecord::number).orElse(0L) + 1);
+        return below(new PolicyVersion(policy, records.newest(policy.name()).map(PolicyRecord::number).orElse(0L) + 1));
     }
 
     /** Ends a policy; moves that it has planned and that are not committed are given up. */
@@ -159,7 +165,7 @@ public final class PolicyRegistry implements PolicyVersions {
         return newest(policy).isPresent() && frozen.containsKey(policy);
     }
 
-    /** A version that is or was in force. */
+    @Override
     public Optional<PolicyVersion> version(String policy, long number) {
         Optional<PolicyVersion> newest = newest(policy).filter(version -> version.number() == number);
         return newest.isPresent()
@@ -171,7 +177,19 @@ public final class PolicyRegistry implements PolicyVersions {
     /** Why a policy whose text is in order cannot be put in force here now, and what to do. */
     public Optional<String> obstacle(Policy policy) {
         return overlap(policy).or(() -> strangeSite(policy)).or(() -> unprotectable(policy))
+                .or(() -> aheadOfFormat(policy))
                 .or(() -> limits.obstacle(policy));
+    }
+
+    private Optional<String> aheadOfFormat(Policy policy) {
+        try {
+            if (policy.applies().beside()) {
+                directory.levels().require(FormatLevel.V25, "a policy for all accounts");
+            }
+            return Optional.empty();
+        } catch (ObjectStoreException.UpgradeUnfinished e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     private Optional<String> unprotectable(Policy policy) {
@@ -256,7 +274,8 @@ public final class PolicyRegistry implements PolicyVersions {
                         .of("policy %s would govern buckets %s of account %s, and policy %s, version %d, governs %s"
                                 .formatted(policy.name(), meet.get().mine(), meet.get().account(), other.policy(),
                                         other.number(), meet.get().theirs())
-                                + "; a bucket has one policy: put the rules into that one, or narrow \"applies\" of either");
+                                + "; a bucket has one " + (policy.applies().beside() ? "capacity " : "")
+                                + "policy: put the rules into that one, or narrow \"applies\" of either");
             }
         }
         return Optional.empty();
@@ -319,8 +338,29 @@ public final class PolicyRegistry implements PolicyVersions {
 
     @Override
     public Optional<PolicyVersion> governing(String account, String container) {
-        return records.list().stream().map(PolicyRecord::policy).flatMap(policy -> newest(policy).stream())
-                .filter(version -> version.policy().applies().covers(account, container)).findFirst();
+        return records.list().stream().map(PolicyRecord::policy).flatMap(policy -> asWritten(policy).stream())
+                .filter(version -> !version.policy().applies().beside()
+                        && version.policy().applies().covers(account, container))
+                .findFirst();
+    }
+
+    /** The capacity policy for all accounts that covers a bucket. */
+    public Optional<PolicyVersion> beside(String account, String container) {
+        return inForce().stream().filter(
+                version -> version.policy().applies().beside() && version.policy().applies().covers(account, container))
+                .findFirst();
+    }
+
+    /** The local names of the targets that rules can move objects to; archives last. */
+    public List<String> destinations(NamespaceName namespace) {
+        return targets.list().stream().filter(target -> !"on".equals(target.settings().get(TargetOptions.READ_ONLY)))
+                .map(TargetRecord::name)
+                .filter(name -> namespace.contains(name) && !isEmptied(name))
+                .sorted(Comparator.comparing(this::isArchive)).map(NamespaceName::local).toList();
+    }
+
+    public boolean isArchive(String target) {
+        return prices.isArchive(target);
     }
 
     /** Whether a target is being emptied, so that no rule moves anything there. */
@@ -419,9 +459,19 @@ public final class PolicyRegistry implements PolicyVersions {
 
     @Override
     public Optional<PolicyVersion> newest(String policy) {
-        if (BucketLifecycles.isOne(policy)) {
-            return lifecycles.newest(policy);
-        }
+        return BucketLifecycles.isOne(policy) ? lifecycles.newest(policy) : asWritten(policy).map(this::below);
+    }
+
+    private PolicyVersion below(PolicyVersion version) {
+        return !version.policy().applies().beside()
+                ? version
+                : new PolicyVersion(CapacityPolicy.below(version.policy(),
+                        records.list().stream().flatMap(record -> asWritten(record.policy()).stream())
+                                .map(PolicyVersion::policy).toList()),
+                        version.number());
+    }
+
+    private Optional<PolicyVersion> asWritten(String policy) {
         Optional<PolicyRecord> record = records.newest(policy);
         if (record.isEmpty()) {
             return Optional.empty();

@@ -51,6 +51,8 @@ public final class PolicyScheduler implements AutoCloseable {
     private static final Duration LONGEST_REST = Duration.ofSeconds(20);
     /** A run that is due already may have to wait for another one. */
     private static final Duration SHORTEST_REST = Duration.ofSeconds(1);
+    /** While the pool stays above its mark. Each such run may read all objects. */
+    private static final Duration PRESSED_EVERY = Duration.ofMinutes(10);
     /** What a run repeats at most after a restart. */
     private static final Duration NOTED_EVERY = Duration.ofSeconds(5);
     private static final Duration CLOSING = Duration.ofSeconds(4);
@@ -302,7 +304,24 @@ public final class PolicyScheduler implements AutoCloseable {
             if (due.isPresent() && records.openRuns().stream().noneMatch(
                     run -> run.policy().equals(policy) && run.trigger() == Trigger.CLOCK)) {
                 enter(policy, Trigger.CLOCK, now, due.get());
+            } else if (line == ofPolicies && policies.newest(policy).filter(this::hasToFreeSpace).isPresent()) {
+                enter(policy, Trigger.CAPACITY, now, now);
             }
+        }
+    }
+
+    private boolean hasToFreeSpace(PolicyVersion version) {
+        String name = version.policy().name();
+        try {
+            return engine.isUnderPressure(version.policy()) && version.policy().applies().beside()
+                    && next(name).isPresent()
+                    && records.runs(name).stream().noneMatch(run -> run.state().isOpen()
+                            || run.trigger() == Trigger.CAPACITY && run.version() == version.number()
+                                    && Duration.between(run.ended().orElse(run.asked()), now()).abs()
+                                            .compareTo(PRESSED_EVERY) < 0);
+        } catch (ObjectStoreException e) {
+            LOG.warn("The marks of policy {} cannot be checked now: {}", name, e.getMessage());
+            return false;
         }
     }
 

@@ -17,6 +17,12 @@ public record LocalCapacity(Conscience conscience, StoragePolicies policies) {
                 volumes.stream().mapToLong(volume -> volume.status().freeBytes()).sum());
     }
 
+    /** Returns the bytes on the disks for each byte of an object, under the default storage policy. */
+    public double overhead() {
+        DataSecurity security = policies.find(policies.standard(conscience.nodes())).orElseThrow().security();
+        return (double) security.volumes() / security.needed();
+    }
+
     /** Returns the object bytes that fit under the default storage policy. */
     public PoolUse usable() {
         DataSecurity security = policies.find(policies.standard(conscience.nodes())).orElseThrow().security();

@@ -100,7 +100,7 @@ public final class ObjectHistory {
     public record Story(Optional<Intent> latest, Optional<Proven> proven, Optional<Instant> stays,
             Optional<Prospect> outlook,
             Optional<Prospect> lifecycle, Optional<Cost> reading, Optional<Deletion> deleted,
-            List<Expired> expired, Optional<String> keeper) {}
+            List<Expired> expired, Optional<String> keeper, Optional<Prospect> capacity) {}
 
     /**
      * The last proof of a remote object.
@@ -246,11 +246,12 @@ public final class ObjectHistory {
             Optional<Deletion> deletion = deletion(ref, key, version);
             return new Story(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
                     Optional.empty(),
-                    deletion, expired, keeper(ref, key, expired, deletion.flatMap(Deletion::behind)));
+                    deletion, expired, keeper(ref, key, expired, deletion.flatMap(Deletion::behind)), Optional.empty());
         }
         Optional<PolicyVersion> governing = policies.governing(container.get().account().value(), bucket.value());
         Facts facts = folders(container.get(), governing).of(candidate.get()).withPlace(place.get());
         Optional<Intent> latest = transitions.latest(ref, candidate.get().generation());
+        Optional<PolicyVersion> capacity = policies.beside(container.get().account().value(), bucket.value());
         return new Story(latest,
                 objects.holding(ref, candidate.get().generation().version())
                         .map(held -> new Proven(lastProof(held, latest), engine.auditor().listed(held))),
@@ -262,7 +263,12 @@ public final class ObjectHistory {
                 candidate.get().target().filter(_ -> !candidate.get().local()).flatMap(policies::price)
                         .map(price -> new Cost(price.there().readingOne(candidate.get().generation().length()),
                                 price.currency())),
-                Optional.empty(), expired, keeper(ref, key, expired, version));
+                Optional.empty(), expired, keeper(ref, key, expired, version),
+                capacity.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(prospect(capacity.get(), ref,
+                                folders(container.get(), capacity).of(candidate.get()).withPlace(place.get()),
+                                candidate.get(), clock.instant())));
     }
 
     /** A release asks for the digest again, and only its intent keeps that. */

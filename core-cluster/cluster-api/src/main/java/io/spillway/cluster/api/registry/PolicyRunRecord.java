@@ -23,7 +23,9 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
         Optional<String> problem) {
     /** Who began it. */
     public enum Trigger {
-        CLOCK, PERSON
+        CLOCK, PERSON,
+        /** The pool has crossed a mark of a capacity policy. From format level 25 on. */
+        CAPACITY
     }
 
     /** How far it is. */

@@ -1,0 +1,12 @@
+@import io.spillway.dashboard.Words
+@import io.spillway.dashboard.objects.SelectionRecall.Quote
+@param String policy
+@param long version
+@param Quote quote
+@if(quote.objects() == 0)
+<p>Later versions have moved nothing that version ${version} would keep local.</p>
+@else
+<p>Later versions have moved ${Words.size(quote.bytes())} that version ${version} would keep local.@if(quote.price().isEmpty()) The price is unknown.@endif Roll the policy back too, or it moves them again after 30 days.</p>
+<p class="muted">A class with a minimum storage duration also charges for the remaining days.</p>
+<button class="main" hx-post="/policies/${policy}/versions/${version}/recall" hx-target="closest .answer" hx-disabled-elt="this">Recall ${Words.count(quote.objects(), "object")}${quote.price().isEmpty() ? "" : " for " + quote.price()}</button>
+@endif
