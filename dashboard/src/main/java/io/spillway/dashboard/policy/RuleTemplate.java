@@ -59,12 +59,13 @@ public record RuleTemplate(String name, String description, String condition, St
         return action.equals(EXPIRE);
     }
 
-    /** Without a target, a rule that would move objects holds them, so that the policy is valid. */
+    /** Without a target, a rule that would move objects holds them, so that the policy is valid. A capacity rule cannot, and asks for one. */
     RuleTemplate to(Optional<String> target) {
         return !action.contains("TARGET")
                 ? this
                 : new RuleTemplate(name, description, condition,
-                        target.map(to -> action.replace("TARGET", scalar(to)))
+                        target.or(() -> Optional.of("your-target").filter(_ -> freesSpace()))
+                                .map(to -> action.replace("TARGET", scalar(to)))
                                 .orElse(condition.isEmpty() ? "{ history: 7d }" : HOLD));
     }
 

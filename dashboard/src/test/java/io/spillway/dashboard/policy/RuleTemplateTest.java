@@ -23,6 +23,11 @@ class RuleTemplateTest {
     void everyTemplateIsValidWithAndWithoutATarget() {
         for (RuleTemplate template : RuleTemplate.ALL) {
             for (Optional<String> target : List.of(Optional.of("cold"), Optional.<String>empty())) {
+                if (template.freesSpace() && target.isEmpty()) {
+                    assertThat(new PolicyChecker().check(template.to(target).asPolicy("capacity", "*", List.of("*")),
+                            Set.of())).isInstanceOf(CheckResult.Rejected.class).asString().contains("your-target");
+                    continue;
+                }
                 assertThat(rules(template.to(target).asPolicy("archive", "default", List.of("*"))))
                         .hasSize(template.name().equals("protect") ? 0 : 1);
             }

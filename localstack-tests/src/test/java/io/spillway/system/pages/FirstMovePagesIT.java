@@ -129,10 +129,11 @@ class FirstMovePagesIT {
         console.screenshot("editor-deletes");
         fill(Map.of("text", page.locator("textarea").inputValue().replace("365", "3650")));
         shows("#plan button.danger", "delete objects as they become due");
-        console.readable(Map.of("insights", "/insights", "suggestions", "/editor/suggestions?bucket=media"));
+        console.readable(Map.of("insights", "/insights"));
 
         console.go("/editor/suggestions?bucket=media");
         shows("#suggestions section:last-child", "Estimate for the next 12 months");
+        assertThat(console.violations()).isEmpty();
         click("Edit the cautious policy");
         shows("#check", "a bucket has one policy");
         console.go("/policies");
