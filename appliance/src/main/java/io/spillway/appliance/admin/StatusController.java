@@ -155,7 +155,7 @@ public class StatusController {
                         .or(() -> there.backup().filter(at -> !at.isAfter(clock.instant()))).orElse(null),
                 backup.next(), there.shredded(), there.deadBytes(),
                 target.rest().map(Targets.Rest::until).orElse(null), backups.lastCheck(name).orElse(null),
-                there.moving() == 0 ? null : windowOpens(name).orElse(null));
+                windowOpens(name).orElse(null));
     }
 
     private Optional<Instant> windowOpens(String target) {

@@ -109,6 +109,7 @@ class PolicyRecipesTest {
         assertThat(apply(
                 "{ name: large, when: folder(1).size > 150000 && folder(1).age > days(90), then: { tier: cold } }"))
                 .containsExactly(4L);
+        assertThat(run()).containsExactly(4L);
     }
 
     @Test

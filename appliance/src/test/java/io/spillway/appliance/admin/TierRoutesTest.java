@@ -822,6 +822,7 @@ class TierRoutesTest {
         apply(plan(Map.of("text", closed)));
         run("archive", Instant.now().plus(Duration.ofDays(40)));
 
+        assertThat(status().targets().getFirst().windowOpens()).isAfter(Instant.now().plus(Duration.ofDays(1)));
         assertThat(plan(Map.of("text", closed)).movesEnding().objects()).isZero();
         assertThat(plan(Map.of("remove", "archive")).movesEnding().objects()).isOne();
     }

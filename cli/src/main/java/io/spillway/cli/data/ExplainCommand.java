@@ -193,8 +193,11 @@ public final class ExplainCommand extends ClientCommand {
     }
 
     private static void outlook(StringBuilder text, HistoryAnswer.Outlook outlook) {
+        String undecided = outlook.reasons().stream().anyMatch(reason -> reason.action().startsWith("retain"))
+                ? "no rule moves, holds or expires it"
+                : "no rule matches";
         text.append(line("policy", "%s, version %d; now %s".formatted(outlook.policy(), outlook.version(),
-                outlook.ruleNow() == null ? "no rule matches" : "rule \"" + outlook.ruleNow() + "\" decides")));
+                outlook.ruleNow() == null ? undecided : "rule \"" + outlook.ruleNow() + "\" decides")));
         text.append(line("also at", outlook.replicate() == null
                 ? null
                 : "site " + outlook.replicate() + "; spillway site status tells how far it is"));

@@ -179,6 +179,8 @@ public final class PolicyRunCommand extends ClientCommand {
             parts.add(rule.planned() + " expired");
         } else if (rule.action().startsWith("store")) {
             parts.add(rule.planned() + " got this storage policy");
+        } else if (rule.action().startsWith("retain")) {
+            parts.add(rule.planned() + " locked");
         }
         rule.states().forEach((state, count) -> parts.add(count + " " + state));
         if (rule.unknown() > 0) {

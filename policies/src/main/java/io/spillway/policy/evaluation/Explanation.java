@@ -144,7 +144,7 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
         Optional<String> length = date.length(DurationText::written);
         if (length.isEmpty()) {
             return leaf(node, "now", node.relation(), date.written(DurationText::written),
-                    date.of(facts).map(Instant::toString));
+                    date.of(facts).map(at -> (now.isBefore(at) ? "before " : "past ") + at));
         }
         String folder = date.origin() instanceof ObjectDate.Origin.OfFolder(int depth, _) ? in(depth) : "";
         return leaf(node, date.origin().written(), node.relation(), length.get(),

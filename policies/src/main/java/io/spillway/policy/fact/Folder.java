@@ -2,6 +2,7 @@ package io.spillway.policy.fact;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,19 @@ public record Folder(String prefix, @Nullable Long size, @Nullable Instant writt
     /** The figures of a folder. To add up all three takes twice as long as one. */
     public enum Figure {
         SIZE, WRITTEN, USED
+    }
+
+    /**
+     * What is asked of folders.
+     *
+     * @param recent any time after it may stand for the latest one, so that a busy folder need not be read to its end
+     */
+    public record Query(Set<Figure> figures, Instant recent) {
+        /** Whether the rest of a folder can be skipped after this part. */
+        public boolean isAnsweredBy(Folder part) {
+            return part.size == null && (part.written == null || part.written.isAfter(recent))
+                    && (part.used == null || part.used.isAfter(recent));
+        }
     }
 
     /** The prefix of a key's folder; empty if the key has fewer slashes than the depth. */

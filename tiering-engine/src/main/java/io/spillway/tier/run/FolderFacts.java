@@ -32,18 +32,38 @@ import io.spillway.policy.predicate.Pushdown;
 public final class FolderFacts {
     /** So many fit one query. A rule that matches more reads every object. */
     private static final int MOST_NAMED = 500;
+    /** About 3 MB of heap. */
+    private static final int MOST_SURVEYED = 20_000;
 
     private final Candidates candidates;
     private final ContainerEntry container;
     private final List<Integer> depths;
-    private final Set<Folder.Figure> figures;
+    private final Folder.Query query;
     private final Map<String, Optional<Folder>> known = new HashMap<>();
+    /** What {@link #candidates} has added up, so that the walk need not do it again. */
+    private final Map<String, Folder> surveyed = new HashMap<>();
 
     public FolderFacts(Candidates candidates, ContainerEntry container, Policy... policies) {
+        this(candidates, container, Instant.MAX, policies);
+    }
+
+    private FolderFacts(Candidates candidates, ContainerEntry container, Instant recent, Policy... policies) {
         this.candidates = candidates;
         this.container = container;
         this.depths = Stream.of(policies).flatMap(policy -> policy.folderDepths().stream()).distinct().toList();
-        this.figures = Stream.of(policies).flatMap(Policy::folderFigures).collect(Collectors.toSet());
+        this.query = new Folder.Query(Stream.of(policies).flatMap(Policy::folderFigures).collect(Collectors.toSet()),
+                recent);
+    }
+
+    /** For verdicts at one instant, to which all times within the policy's shortest period are alike. Locks are set as of another instant. */
+    static FolderFacts at(Instant now, Candidates candidates, ContainerEntry container, Policy policy) {
+        Optional<Instant> recent = policy.rules().stream().flatMap(rule -> rule.when().leaves())
+                .flatMap(leaf -> leaf instanceof Predicate.NowIs is
+                        ? Stream.of(now.minus(is.date().shortest()))
+                        : Stream.empty())
+                .max(Comparator.naturalOrder());
+        return new FolderFacts(candidates, container, recent.filter(_ -> !policy.retains()).orElse(Instant.MAX),
+                policy);
     }
 
     /** Looks up the folders of a page at once, which is faster than one by one. */
@@ -58,8 +78,10 @@ public final class FolderFacts {
         Set<String> wanted = keys.flatMap(this::prefixes).collect(Collectors.toCollection(LinkedHashSet::new));
         if (!known.keySet().containsAll(wanted)) {
             known.keySet().retainAll(wanted);
+            wanted.forEach(prefix -> Optional.ofNullable(surveyed.remove(prefix))
+                    .ifPresent(folder -> known.put(prefix, Optional.of(folder))));
             wanted.removeAll(known.keySet());
-            candidates.folders(container.ref(), List.copyOf(wanted), figures)
+            candidates.folders(container.ref(), List.copyOf(wanted), query)
                     .forEach(folder -> known.put(folder.prefix(), Optional.of(folder)));
             wanted.forEach(prefix -> known.putIfAbsent(prefix, Optional.empty()));
         }
@@ -106,6 +128,10 @@ public final class FolderFacts {
                 bounds.put(rule.name(), matching(about(depth.get(), when), depth.get(), now));
             }
         }
+        // A move is judged again at its commit. A deletion or a lock is not, and needs fresh sums.
+        if (policy.retains() || policy.rules().stream().anyMatch(rule -> rule.then() instanceof Rule.Action.Expire)) {
+            surveyed.clear();
+        }
         return policy.narrowed(bounds).candidates(account, bucket).candidates();
     }
 
@@ -124,7 +150,10 @@ public final class FolderFacts {
         List<Predicate> matches = new ArrayList<>();
         List<String> page = candidates.folderPrefixes(container.ref(), depth, Optional.empty());
         while (!page.isEmpty() && matches.size() <= MOST_NAMED) {
-            for (Folder folder : candidates.folders(container.ref(), page, figures)) {
+            for (Folder folder : candidates.folders(container.ref(), page, query)) {
+                if (surveyed.size() < MOST_SURVEYED) {
+                    surveyed.put(folder.prefix(), folder);
+                }
                 if (condition.accept(new MemoryEvaluation(any.withFolders(Map.of(depth, folder)), now)) == Truth.TRUE) {
                     matches.add(new Predicate.KeyStartsWith(folder.prefix()));
                 }

@@ -135,7 +135,7 @@ public final class PolicyRun {
             stored.enter();
             expirer.enter();
             retainer = expirer.retainer(container);
-            var folders = new FolderFacts(candidates, container, request.policy().policy());
+            var folders = FolderFacts.at(request.instant(), candidates, container, request.policy().policy());
             // First, so that what expires now is not judged once more as an old version.
             if (request.policy().policy().judgesOld(since.isEmpty())) {
                 lookAtOld(container, folders);
@@ -213,6 +213,8 @@ public final class PolicyRun {
 
     private void carryOut(ContainerEntry container, List<Wanted> wanted) throws ObjectStoreException {
         if (retainer.isPresent()) {
+            // A lock is a change, after which a version would not take its new storage policy.
+            store(container);
             retainer.get().carryOut();
         }
         move(container, wanted);
@@ -233,6 +235,10 @@ public final class PolicyRun {
             }
         });
         move(container, left);
+        store(container);
+    }
+
+    private void store(ContainerEntry container) throws ObjectStoreException {
         owing |= !stored.carryOut(container.ref(), (rule, versions) -> tally(rule).planned(versions));
     }
 

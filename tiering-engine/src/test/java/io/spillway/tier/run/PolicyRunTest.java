@@ -88,9 +88,9 @@ class PolicyRunTest {
         }
 
         @Override
-        public List<Folder> folders(ContainerRef container, List<String> prefixes, Set<Folder.Figure> figures)
+        public List<Folder> folders(ContainerRef container, List<String> prefixes, Folder.Query query)
                 throws ObjectStoreException {
-            return directory.folders(container, prefixes, figures);
+            return directory.folders(container, prefixes, query);
         }
 
         @Override

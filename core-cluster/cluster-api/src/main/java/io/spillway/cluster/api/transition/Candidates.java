@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
@@ -54,7 +53,7 @@ public interface Candidates {
      * Adds up the current versions under each prefix, and leaves out prefixes that have none. The sums of a folder with thousands of
      * objects may be up to a minute old.
      */
-    List<Folder> folders(ContainerRef container, List<String> prefixes, Set<Folder.Figure> figures)
+    List<Folder> folders(ContainerRef container, List<String> prefixes, Folder.Query query)
             throws ObjectStoreException;
 
     /** The prefixes of the next folders at a depth, behind the folder {@code after}, in key order. Only an empty page is the end. */

@@ -231,7 +231,7 @@ public interface ContainerReads extends HistoryReads {
     /** Whether the index of file times covers every current version. */
     boolean hasFileTimeIndex();
 
-    FolderScan.Sums folders(List<String> prefixes, Set<Folder.Figure> figures, String from);
+    FolderScan.Sums folders(List<String> prefixes, Folder.Query query, String from);
 
     FolderScan.Prefixes folderPrefixes(int depth, String from);
 

@@ -468,8 +468,8 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     }
 
     @Override
-    public FolderScan.Sums folders(List<String> prefixes, Set<Folder.Figure> figures, String from) {
-        return FolderScan.sum(file, prefixes, figures, from);
+    public FolderScan.Sums folders(List<String> prefixes, Folder.Query query, String from) {
+        return FolderScan.sum(file, prefixes, query, from);
     }
 
     @Override

@@ -20,6 +20,8 @@ public final class FolderScan {
     private static final int ROWS = 10_000;
     /** Keys that one step reads, which takes as long. */
     private static final int KEYS = 500;
+    /** The first rows of a folder, which often show that it is in use. */
+    private static final int SAMPLE = 16;
 
     /** A folder, or a part of one. */
     public record Sum(Folder folder, long objects) {
@@ -47,17 +49,20 @@ public final class FolderScan {
     }
 
     /** @param from where the first prefix begins or goes on */
-    static Sums sum(Database file, List<String> prefixes, Set<Folder.Figure> figures, String from) {
-        String query = query(figures);
+    static Sums sum(Database file, List<String> prefixes, Folder.Query query, String from) {
+        String sql = sql(query.figures());
         List<Sum> parts = new ArrayList<>();
         int finished = 0;
         for (long rows = 0; rows < ROWS && finished < prefixes.size(); finished++) {
             String prefix = prefixes.get(finished);
             byte[] low = Ids.utf8(finished == 0 ? from : prefix);
             byte[] high = Ids.utf8(behind(prefix));
-            Sum sum = file.one(query,
-                    row -> new Sum(new Folder(prefix, row.numberOrNull(2), time(row, 3), time(row, 4)), row.number(1)),
-                    low, high, ROWS).orElseThrow();
+            Row.Reader<Sum> reader = row -> new Sum(new Folder(prefix, row.numberOrNull(2), time(row, 3), time(row, 4)),
+                    row.number(1));
+            boolean begins = finished > 0 || from.equals(prefix);
+            Sum sum = file.one(sql, reader, low, high, SAMPLE)
+                    .filter(sample -> sample.objects() < SAMPLE || (begins && query.isAnsweredBy(sample.folder())))
+                    .or(() -> file.one(sql, reader, low, high, ROWS)).orElseThrow();
             if (sum.objects() > 0) {
                 parts.add(sum);
             }
@@ -73,7 +78,7 @@ public final class FolderScan {
         return new Sums(parts, finished, Optional.empty());
     }
 
-    private static String query(Set<Folder.Figure> figures) {
+    private static String sql(Set<Folder.Figure> figures) {
         StringJoiner sums = new StringJoiner(", ");
         StringJoiner columns = new StringJoiner(", ").setEmptyValue("1");
         for (Folder.Figure figure : List.of(Folder.Figure.SIZE, Folder.Figure.WRITTEN, Folder.Figure.USED)) {

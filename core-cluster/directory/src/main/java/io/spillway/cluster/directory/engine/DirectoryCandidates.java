@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -93,9 +92,9 @@ final class DirectoryCandidates implements Candidates {
     }
 
     @Override
-    public List<Folder> folders(ContainerRef container, List<String> prefixes, Set<Folder.Figure> figures)
+    public List<Folder> folders(ContainerRef container, List<String> prefixes, Folder.Query query)
             throws ObjectStoreException {
-        return folders.sum(container, prefixes, figures);
+        return folders.sum(container, prefixes, query);
     }
 
     @Override

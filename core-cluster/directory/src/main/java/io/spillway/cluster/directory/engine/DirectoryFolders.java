@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -29,7 +28,7 @@ final class DirectoryFolders {
     private final DirectoryRouter router;
     private final Map<Name, Cached> cache = new ConcurrentHashMap<>();
 
-    private record Name(ContainerRef container, String prefix, Set<Folder.Figure> figures) {}
+    private record Name(ContainerRef container, String prefix, Folder.Query query) {}
 
     private record Cached(Folder folder, long until) {
         boolean isOver() {
@@ -41,33 +40,33 @@ final class DirectoryFolders {
         this.router = router;
     }
 
-    List<Folder> sum(ContainerRef container, List<String> prefixes, Set<Folder.Figure> figures)
+    List<Folder> sum(ContainerRef container, List<String> prefixes, Folder.Query query)
             throws ObjectStoreException {
         cache.values().removeIf(Cached::isOver);
         List<Folder> folders = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         for (String prefix : prefixes) {
-            Optional.ofNullable(cache.get(new Name(container, prefix, figures)))
+            Optional.ofNullable(cache.get(new Name(container, prefix, query)))
                     .ifPresentOrElse(cached -> folders.add(cached.folder()), () -> missing.add(prefix));
         }
-        for (FolderScan.Sum sum : scan(container, missing, figures)) {
+        for (FolderScan.Sum sum : scan(container, missing, query)) {
             folders.add(sum.folder());
             if (sum.objects() >= LARGE && cache.size() < MOST_CACHED) {
-                cache.put(new Name(container, sum.folder().prefix(), figures), new Cached(sum.folder(),
+                cache.put(new Name(container, sum.folder().prefix(), query), new Cached(sum.folder(),
                         System.nanoTime() + Math.min(LONGEST.toNanos(), CACHED_PER_OBJECT.toNanos() * sum.objects())));
             }
         }
         return folders;
     }
 
-    private Collection<FolderScan.Sum> scan(ContainerRef container, List<String> prefixes, Set<Folder.Figure> figures)
+    private Collection<FolderScan.Sum> scan(ContainerRef container, List<String> prefixes, Folder.Query query)
             throws ObjectStoreException {
         Map<String, FolderScan.Sum> sums = new HashMap<>();
         Optional<String> resume = Optional.empty();
         for (int done = 0; done < prefixes.size();) {
             List<String> left = prefixes.subList(done, prefixes.size());
             String from = resume.orElse(left.getFirst());
-            FolderScan.Sums step = router.read(container, reads -> reads.folders(left, figures, from));
+            FolderScan.Sums step = router.read(container, reads -> reads.folders(left, query, from));
             step.parts().forEach(part -> sums.merge(part.folder().prefix(), part, FolderScan.Sum::plus));
             done += step.finished();
             resume = step.resume();

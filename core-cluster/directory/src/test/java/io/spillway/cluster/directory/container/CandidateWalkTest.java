@@ -294,10 +294,16 @@ class CandidateWalkTest {
         }
         assertThat(found).containsExactly("b/", "b0/", "𝄞/");
 
-        FolderScan.Sums first = file.read(reads -> reads.folders(found, Set.of(Folder.Figure.SIZE), "b/"));
+        for (Instant recent : List.of(EPOCH.minusMillis(1), EPOCH)) {
+            var newest = new Folder.Query(Set.of(Folder.Figure.WRITTEN), recent);
+            assertThat(file.read(reads -> reads.folders(found, newest, "b/")).resume().isEmpty())
+                    .as("a recent object ends the scan").isEqualTo(EPOCH.isAfter(recent));
+        }
+        var sizes = new Folder.Query(Set.of(Folder.Figure.SIZE), Instant.MIN);
+        FolderScan.Sums first = file.read(reads -> reads.folders(found, sizes, "b/"));
         FolderScan.Sums rest = file.read(reads -> RemoteCalls
                 .client(ContainerReads.class, request -> RemoteCalls.serve(ContainerReads.class, reads, request))
-                .folders(found, Set.of(Folder.Figure.SIZE), first.resume().orElseThrow()));
+                .folders(found, sizes, first.resume().orElseThrow()));
 
         assertThat(List.of(first.finished(), rest.finished())).containsExactly(0, 3);
         assertThat(Stream.concat(first.parts().stream(), rest.parts().stream()).map(part -> part.folder().size()))
