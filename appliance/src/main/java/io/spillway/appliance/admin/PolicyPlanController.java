@@ -225,6 +225,7 @@ public class PolicyPlanController {
 
     private static ObjectEffect answer(Planned planned, Effect effect) {
         List<String> what = new ArrayList<>();
+        effect.lock().ifPresent(lock -> what.add("locked until " + lock.until() + " by rule \"" + lock.rule() + "\""));
         if (effect.holdEnds()) {
             what.add("its hold ends");
         }

@@ -155,6 +155,8 @@ class PolicyRecipesTest {
         pass(3 * 366);
         put("twice", "twice");
         PlanAnswer plan = plan(RETAIN.formatted("governance", 2));
+        assertThat(plan.examples()).hasSize(2)
+                .allMatch(example -> example.what().startsWith("locked until 2033-01-01"));
         assertThat(plan.problems()).singleElement().asString().contains("raw has no object lock");
         assertThat(plan.warnings())
                 .anyMatch(warning -> warning.contains("locks 2 existing versions, the last until 2033-01-01"));

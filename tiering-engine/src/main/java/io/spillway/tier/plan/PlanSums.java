@@ -31,7 +31,6 @@ import io.spillway.tier.plan.PolicyPlan.Effect;
 import io.spillway.tier.plan.PolicyPlan.Found;
 import io.spillway.tier.plan.PolicyPlan.RuleEffect;
 import io.spillway.tier.plan.PolicyPlan.Uncopied;
-import io.spillway.tier.run.Retainer;
 
 /** Adds up the effects of a plan, bucket by bucket. For one thread. */
 final class PlanSums {
@@ -99,8 +98,7 @@ final class PlanSums {
         long size = candidate.generation().length();
         if (PolicyPlan.governs(to, container)) {
             notices.orElseThrow().add(facts, 1);
-            to.orElseThrow().policy().retention(facts, instant)
-                    .filter(lock -> Retainer.isDue(candidate, lock, instant))
+            found.flatMap(Effect::lock)
                     .ifPresent(lock -> rules.computeIfPresent(lock.rule(),
                             (_, rule) -> new RuleEffect(rule.held(), rule.now().plus(size), rule.soon())));
         }
@@ -138,7 +136,7 @@ final class PlanSums {
         }
         holdsEnding = effect.holdEnds() ? holdsEnding.plus(size) : holdsEnding;
         movesEnding = effect.moveEnds() ? movesEnding.plus(size) : movesEnding;
-        String kind = effect.holdEnds() + " " + effect.moveEnds() + " "
+        String kind = effect.lock().map(lock -> lock.rule()) + " " + effect.holdEnds() + " " + effect.moveEnds() + " "
                 + effect.moves().map(due -> due.rule() + due.at().isAfter(instant)).orElse("");
         if (shown.merge(kind, 1, Integer::sum) <= EXAMPLES) {
             examples.add(effect);

@@ -41,6 +41,7 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.tier.run.FolderFacts;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.PolicyGate;
+import io.spillway.tier.run.Retainer;
 
 /**
  * Compares the version of a policy that is in force with the one that would follow. Reads every object of the buckets that
@@ -81,9 +82,10 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      * @param holdEnds whether a rule holds it now and none would then
      * @param moveEnds whether a move that is under way would be given up
      * @param overBudget whether it is due now and waits for the budget; {@code moves} has the earliest time then
+     * @param lock that the next run sets
      */
     public record Effect(ContainerName bucket, ObjectKey key, long bytes, Optional<Due> moves, boolean holdEnds,
-            boolean moveEnds, boolean overBudget) {}
+            boolean moveEnds, boolean overBudget, Optional<Policy.Retained> lock) {}
 
     /**
      * What the change would do.
@@ -288,10 +290,13 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
                 && then.filter(Action.Hold.class::isInstance).isEmpty();
         boolean moveEnds = facts.place().isCurrent() && open.isPresent()
                 && isGivenUp(container, candidate, facts, open.get());
-        return moves.isEmpty() && !holdEnds && !moveEnds
+        Optional<Policy.Retained> lock = to.flatMap(version -> version.policy().retention(facts, instant))
+                .filter(wanted -> governs(to, container) && Retainer.isDue(candidate, wanted, instant));
+        return moves.isEmpty() && lock.isEmpty() && !holdEnds && !moveEnds
                 ? Optional.empty()
                 : Optional.of(new Effect(container.name(), candidate.generation().key(),
-                        candidate.generation().length(), later.or(() -> moves), holdEnds, moveEnds, later.isPresent()));
+                        candidate.generation().length(), later.or(() -> moves), holdEnds, moveEnds, later.isPresent(),
+                        lock));
     }
 
     /** A capacity rule moves only what frees space now. */
