@@ -52,6 +52,11 @@ abstract class S3ImportContract {
         return "us-east-1";
     }
 
+    /** Whether only the copy has this version, because the source has changed its date since the first run. */
+    boolean isSuperseded(String description) {
+        return false;
+    }
+
     boolean keepsVersions() {
         return true;
     }
@@ -126,7 +131,8 @@ abstract class S3ImportContract {
                     request -> request.bucket("history").key("parts").legalHold(hold -> hold.status("ON")));
 
             assertThat(objects(operator.ask(command("history", "history", "--wait")), "/progress/copied")).isEqualTo(3);
-            assertThat(describe(copy, "history")).isEqualTo(describe(source, "history"));
+            assertThat(describe(copy, "history")).filteredOn(line -> !isSuperseded(line))
+                    .isEqualTo(describe(source, "history"));
         }
     }
 

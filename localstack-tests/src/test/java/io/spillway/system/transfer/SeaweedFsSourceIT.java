@@ -10,4 +10,10 @@ class SeaweedFsSourceIT extends RealSourceContract {
     static void startSource() throws IOException {
         service = RealService.start("seaweedfs");
     }
+
+    /** A legal hold gives a version a new date. */
+    @Override
+    boolean isSuperseded(String description) {
+        return description.matches("parts .* latest=false .*");
+    }
 }
