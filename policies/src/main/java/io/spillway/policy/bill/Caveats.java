@@ -68,7 +68,7 @@ record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> line
         List<String> found = reads(rule -> rule.then() instanceof Action.Expire);
         if (result.hidden().objects() > 0) {
             found.add("in versioned buckets, " + amount(result.hidden(), "object")
-                    + " will only get a delete marker within a year: the bytes stay,"
+                    + " will only get a delete marker: the bytes stay,"
                     + " and are still billed"
                     + (policy.rules().stream()
                             .anyMatch(rule -> rule.then() instanceof Action.Expire && rule.when().asksForPlace())

@@ -158,7 +158,8 @@ final class Lines implements Replay.Observer {
         Lot moved = line.moved;
         Lot sent = line.sent;
         Optional<Tariff> tariff = line.tariff;
-        double reads = line.fetched.values().stream().mapToDouble(Traffic::reads).sum();
+        double reads = line.fetched.entrySet().stream().filter(from -> !from.getKey().equals(Line.HERE))
+                .mapToDouble(from -> from.getValue().reads()).sum();
         Money once = tariff.map(prices -> out
                 ? line.fetched.entrySet().stream().map(from -> leaving(from.getKey(), from.getValue(), prices))
                         .reduce(prices.uploads(sent.remote(), sent.parts()), Money::plus)
@@ -174,7 +175,8 @@ final class Lines implements Replay.Observer {
                 ? each(month -> staying(line, month))
                 : List.of();
         return Sum.of(Math.round(moved.objects()), Math.round(moved.bytes()),
-                Math.round(out ? (sent.remote() + sent.parts()) * Destination.members(line.target).size() : reads),
+                Math.round(
+                        reads + (out ? (sent.remote() + sent.parts()) * Destination.members(line.target).size() : 0)),
                 terms.bytesPerSecond() == 0
                         ? Optional.empty()
                         : Optional.of(Duration.ofSeconds(Math.round(sent.bytes() / terms.bytesPerSecond()))),

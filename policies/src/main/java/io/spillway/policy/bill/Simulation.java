@@ -93,7 +93,7 @@ public final class Simulation {
         add(new Version(facts, target, false, stays.orElse(Instant.MIN), Instant.MIN, false), weight);
     }
 
-    /** Counts so many versions like this one. Budgets serve versions in the order in which they are added. */
+    /** Counts so many versions like this one. */
     public void add(Version version, double weight) {
         Facts facts = version.facts();
         long size = version.size();
@@ -116,11 +116,6 @@ public final class Simulation {
                 }
             }
         }
-    }
-
-    /** See {@link Cohorts#beginPart}. */
-    public void beginPart(int number) {
-        cohorts.beginPart(number);
     }
 
     /** Comes before the noncurrent versions of each key, with its current version if it has one. */
@@ -153,7 +148,7 @@ public final class Simulation {
                 .filter(week -> !(terms.growth() instanceof Growth.AsLately) || all.isTrend(week))
                 .forEach(week -> examples.get(week)
                         .forEach((group, example) -> coming.merge(group, example, Example::plus)));
-        cohorts.beginPart(Integer.MAX_VALUE);
+
         for (int week = 0; week < WEEKS_IN_YEAR && !coming.isEmpty(); week++) {
             // In the middle of each week, as if they came all through it.
             Instant written = terms.from().plus(Duration.ofHours(168L * week + 84));

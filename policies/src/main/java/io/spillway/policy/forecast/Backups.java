@@ -81,6 +81,15 @@ final class Backups {
         }
     }
 
+    /** The backup that follows protecting copies, a moment before what a run does at the same tick. */
+    void recoveryPoint(String name, String target) {
+        if (!settings.containsKey(target)) {
+            sendSettings(target, 1);
+        }
+        send(bucket(name), target);
+        folder(bucket(name), target).made = agenda.now().minusMillis(1);
+    }
+
     private void round(Bucket bucket, String target) {
         bucket.roundDue = false;
         if (folder(bucket, target).changes != bucket.changes) {

@@ -1,6 +1,7 @@
 package io.spillway.policy.forecast;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 
 /** Versions that a replay treats as one, with their state in it. They count as if each had their mean size. */
@@ -8,10 +9,16 @@ public final class Cohort {
     /** Stands where others have a target's name. */
     public static final String HERE = "";
 
+    /** Bucket by bucket, old versions first, by key, the latest first. */
+    static final Comparator<Cohort> RUN_ORDER = Comparator.comparing(Cohort::expected)
+            .thenComparing(cohort -> cohort.traits.bucket)
+            .thenComparing(cohort -> cohort.current && !cohort.hidden).thenComparing(cohort -> cohort.key)
+            .thenComparing(cohort -> cohort.created, Comparator.reverseOrder());
+
     final Traits traits;
     final Instant created;
-    /** Runs go through cohorts in this order. */
-    long order;
+    private final String key;
+    private final boolean current;
     double count;
     double bytes;
     double parts;
@@ -38,10 +45,11 @@ public final class Cohort {
     record Traits(String bucket, Timeline timeline, String target, boolean copy, int stays, int busy, int sizeClass,
             int ageClass, boolean expected) {}
 
-    Cohort(Traits traits, Instant created, long order, double count, double bytes, double parts) {
+    Cohort(Traits traits, Instant created, String key, boolean current, double count, double bytes, double parts) {
         this.traits = traits;
         this.created = created;
-        this.order = order;
+        this.key = key;
+        this.current = current;
         this.count = count;
         this.bytes = bytes;
         this.parts = parts;
@@ -77,7 +85,7 @@ public final class Cohort {
     }
 
     Cohort absorb(Cohort other) {
-        order = Math.min(order, other.order);
+
         count += other.count;
         bytes += other.bytes;
         parts += other.parts;
@@ -87,7 +95,7 @@ public final class Cohort {
     /** Keeps so many versions, and returns the others. */
     Cohort split(double kept) {
         double part = 1 - kept / count;
-        Cohort rest = new Cohort(traits, created, order, count - kept, bytes * part, parts * part);
+        Cohort rest = new Cohort(traits, created, key, current, count - kept, bytes * part, parts * part);
         count = kept;
         bytes -= rest.bytes;
         parts -= rest.parts;

@@ -2,7 +2,6 @@ package io.spillway.policy.forecast;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +37,6 @@ public final class Cohorts {
     private final Map<String, Backups.Bucket> buckets = new HashMap<>();
     /** So many ticks count as one when versions are merged; 0 while none are. */
     private int grain;
-    private long order;
 
     /** @param sizes from which versions are packed or priced in another way */
     public Cohorts(Policy policy, Conditions conditions, Ticks ticks, LongStream sizes) {
@@ -47,11 +45,6 @@ public final class Cohorts {
         this.inlineBytes = conditions.upkeep().map(Conditions.Upkeep::inlineBytes).orElse(0L);
         this.sizes = LongStream.concat(sizes, LongStream.of(1, inlineBytes + 1)).distinct().sorted().toArray();
         this.protects = policy.protect().target().isPresent();
-    }
-
-    /** The next versions are of this part of a run's walk. Only several threads need to say so. */
-    public void beginPart(int number) {
-        order = (long) number << Integer.SIZE;
     }
 
     /** The next versions are the noncurrent ones behind this one, or behind a delete marker. */
@@ -76,7 +69,9 @@ public final class Cohorts {
         if (!timeline.isIdle() || protects || version.target().isPresent()) {
             add(new Cohort(new Traits(bucket, timeline, version.target().orElse(Cohort.HERE), version.copy(),
                     ticks.from(version.stays()), ticks.from(version.busy()), sizeClass(version.size()),
-                    Packs.ageClass(version.created(), ticks.at(0)), expected), version.created(), order++, count, bytes,
+                    Packs.ageClass(version.created(), ticks.at(0)), expected), version.created(),
+                    Objects.requireNonNullElse(version.facts().key(), ""), version.facts().place().isCurrent(), count,
+                    bytes,
                     parts));
         }
     }
@@ -112,7 +107,7 @@ public final class Cohorts {
 
     List<Cohort> all() {
         return Stream.concat(single.stream(), merged.values().stream())
-                .sorted(Comparator.comparingLong(cohort -> cohort.order)).toList();
+                .sorted(Cohort.RUN_ORDER).toList();
     }
 
     Map<String, Backups.Bucket> buckets() {

@@ -3,7 +3,6 @@ package io.spillway.policy.forecast;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,7 +138,7 @@ public final class Replay {
         tick = number;
         List<Cohort> woken = Objects.requireNonNullElse(due.remove(tick), List.<Cohort>of()).stream()
                 .filter(cohort -> cohort.wake == tick && !cohort.deleted).distinct()
-                .sorted(Comparator.comparingLong(cohort -> cohort.order)).toList();
+                .sorted(Cohort.RUN_ORDER).toList();
         List<Cohort> parts = policy.protect().target()
                 .map(target -> woken.stream().flatMap(cohort -> protect(cohort, target).stream()).toList())
                 .orElse(woken);
@@ -235,7 +234,10 @@ public final class Replay {
             cohort.deleted = true;
             agenda.after(
                     Collections.max(List.of(conditions.delay(Conditions.Upkeep::undelete), policy.protect().history())),
-                    () -> transfers.leave(cohort).run());
+                    () -> {
+                        transfers.leave(cohort).run();
+                        backups.changed(cohort.traits.bucket(), cohort.count, 0);
+                    });
         }
     }
 }

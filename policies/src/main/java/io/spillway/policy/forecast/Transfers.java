@@ -7,11 +7,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -45,6 +47,8 @@ final class Transfers {
     /** Of the run at hand. */
     private final Map<Slot, Map<Batch, List<Cohort>>> planned = new LinkedHashMap<>();
     private final Map<Slot, Instant> arrivals = new HashMap<>();
+    /** A pair that is in use gets health checks besides those of its targets. */
+    private final Set<String> watched = new HashSet<>();
     private Optional<Instant> finish = Optional.empty();
     private double sentLately;
 
@@ -148,6 +152,11 @@ final class Transfers {
             // The owner's marker is read once in a pass.
             log.add(route.target.name(), Purpose.AUDITS, agenda.now(), Traffic.asking(0, 1));
         }
+        String target = route.target.name();
+        if (Destination.members(target).size() > 1 && watched.add(target)) {
+            conditions.upkeep().ifPresent(upkeep -> agenda.every(upkeep.watchEvery(),
+                    times -> log.add(target, Purpose.AUDITS, agenda.now(), Traffic.asking(0, times))));
+        }
         batches.forEach((batch, cohorts) -> arrive(route, batch, cohorts));
     }
 
@@ -167,6 +176,9 @@ final class Transfers {
             } else {
                 sent.add(cohort);
             }
+        }
+        if (route.way == Way.COPY) {
+            sent.sort(Comparator.comparing(cohort -> cohort.created));
         }
         for (Packs.Load load : Packs.loads(sent, target,
                 cohort -> fromHere ? Packs.ageClass(cohort.created, batch.planned) : 0)) {
@@ -222,7 +234,9 @@ final class Transfers {
 
     /** @param committed each with what gives up its former bytes */
     private void release(Route route, Batch batch, Instant at, Map<Cohort, Runnable> committed) {
-        if (route.way == Way.OUT) {
+        if (route.way == Way.COPY) {
+            backups.recoveryPoint(batch.bucket, route.target.name());
+        } else if (route.way == Way.OUT) {
             backups.cover(batch.bucket, route.target.name(), at);
             log.add(route.target.name(), Purpose.AUDITS, agenda.now(), Traffic.reading(committed.keySet().stream()
                     .flatMap(cohort -> cohort.share.stream()).map(Packs.Share::pack).distinct()

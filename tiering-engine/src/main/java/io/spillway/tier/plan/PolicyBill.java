@@ -10,12 +10,12 @@ import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -73,7 +73,7 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     }
 
     /** A part of a bucket that one thread takes. */
-    private record Piece(int number, ContainerEntry container, Pages pages) {}
+    private record Piece(ContainerEntry container, Pages pages) {}
 
     private interface Pages {
         /** Counts the next page, and returns how many objects it had; empty at the end. */
@@ -89,14 +89,14 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
             return Bill.joined(List.of());
         }
         estimate(QUICK, SAMPLE).ifPresent(course::estimated);
-        Queue<Piece> pieces = new LinkedBlockingQueue<>();
+        Queue<Piece> pieces = new ConcurrentLinkedQueue<>();
         Set<String> unread = new ConcurrentSkipListSet<>();
         GovernedContainers.each(candidates, covers, Optional.empty(), container -> {
             if (BucketFeed.needsOld(policy)) {
-                pieces.add(new Piece(pieces.size(), container, old(container)));
+                pieces.add(new Piece(container, old(container)));
             }
             for (Outlines part : outlines(container, unread)) {
-                pieces.add(new Piece(pieces.size(), container, current(part)));
+                pieces.add(new Piece(container, current(part)));
             }
             return course.goesOn();
         });
@@ -184,7 +184,7 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         Simulation simulation = new Simulation(policy, terms);
         for (Piece piece = pieces.poll(); piece != null && course.goesOn(); piece = pieces.poll()) {
             try {
-                simulation.beginPart(piece.number());
+
                 var feed = new BucketFeed(candidates, piece.container(), policy, simulation);
                 OptionalInt page = piece.pages().countNext(feed);
                 while (page.isPresent() && course.goesOn()) {
