@@ -163,6 +163,7 @@ class BadRequestsTest {
 
         assertThat(RawConnection.exchange(gateway, new RawRequest("GET", "/bucket/again")).headers())
                 .containsEntry("content-disposition", disposition).containsEntry("x-amz-meta-a", encoded);
+        RawConnection.exchange(gateway, new RawRequest("DELETE", "/bucket/again"));
     }
 
     @Test
