@@ -38,6 +38,8 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         Budget budget, Duration minStay, int brake, Protection protect, List<Rule> rules) {
     /** Far more than goes on a usual day, and far less than a mistake takes. */
     public static final int BRAKE = 10;
+    /** The name of a bucket's lifecycle configuration begins so. It borrows the rules that retain, but sets no lock. */
+    public static final String LIFECYCLE = "s3-lifecycle:";
 
     public Policy {
         rules = List.copyOf(rules);
@@ -130,6 +132,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     /** Whether objects can become due at times that no index of a bucket shows, such as the end of a lock. */
     public boolean needsFullScans() {
         return asksForLocks() || asksForDerivedFacts()
+                || rules.stream().filter(Rule::retains).count() > 1
                 || retains() && rules.stream().anyMatch(rule -> rule.then() instanceof Action.Expire);
     }
 
@@ -153,13 +156,20 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     /** The lock that a rule wants for one version. */
     public record Retained(String rule, Action.Retain then, Instant until) {}
 
-    /** Of the rules that retain a version now, the one with the latest date; of several such, the first. */
+    /** The lock that a run of this policy sets. */
+    public Optional<Retained> lock(Facts facts, Instant now) {
+        return name.startsWith(LIFECYCLE) ? Optional.empty() : retention(facts, now);
+    }
+
+    /** Of the rules that retain a version now: compliance before governance, then the latest date, then the first. */
     public Optional<Retained> retention(Facts facts, Instant now) {
         Retained longest = null;
         for (Rule rule : rules) {
             if (rule.then() instanceof Action.Retain retain) {
                 Optional<Instant> until = rule.retainsUntil(new MemoryEvaluation(facts, now));
-                if (until.isPresent() && (longest == null || until.get().isAfter(longest.until()))) {
+                if (until.isPresent() && (longest == null || (retain.mode() == longest.then().mode()
+                        ? until.get().isAfter(longest.until())
+                        : retain.mode() == Action.Retain.Mode.COMPLIANCE))) {
                     longest = new Retained(rule.name(), retain, until.get());
                 }
             }

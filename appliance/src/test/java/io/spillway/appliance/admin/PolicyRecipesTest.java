@@ -39,6 +39,7 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.datadirectory.NodeIdentity;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -192,6 +193,35 @@ class PolicyRecipesTest {
         assertThat(tier.store().stat(context("client"), ObjectRef.current(BUCKET, new ObjectKey("twice"))).lock()
                 .retention())
                 .contains(new ObjectLock.Retention(ObjectLock.Mode.COMPLIANCE, Instant.parse("2033-01-01T00:00:00Z")));
+    }
+
+    @Test
+    void neitherALifecycleNorALongerGovernanceRuleWeakensARetention() throws Exception {
+        tier.keepVersions("raw");
+        tier.store().setObjectLock(context("client"), BUCKET, ObjectLock.Settings.PLAIN);
+        put("twice", "twice");
+        String rules = RETAIN.formatted("governance", 9).replace("lock", "all") + ","
+                + RETAIN.formatted("compliance", 2);
+        PlanAnswer later = PolicyPlanCommand.complete(operator,
+                Map.of("text", text(rules).get("text"), "at", "2040-01-01T00:00:00Z"), QUIET);
+        SoftAssertions softly = new SoftAssertions();
+        softly.assertThatThrownBy(() -> operator.call(PolicyCalls.applyConfirmed(later)))
+                .hasMessageContaining("as of now");
+        softly.assertThat(apply(rules)).containsExactly(0L, 2L);
+
+        operator.execute(PolicyCalls.pause("p"));
+        tier.setLifecycle("raw", "<Rule><ID>old</ID><Filter/><Status>Enabled</Status><NoncurrentVersionExpiration>"
+                + "<NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration></Rule>");
+        pass(3);
+        assertThat(tier.routes().runs().runDue()).isOne();
+        softly.assertThat(tier.routes().runs().history("s3-lifecycle").getFirst().report().rules())
+                .allMatch(rule -> rule.planned() == 0);
+
+        operator.execute(PolicyCalls.resume("p"));
+        softly.assertThat(run()).containsExactly(0L, 2L);
+        pass(3 * 366);
+        softly.assertThat(run()).as("governance follows").containsExactly(2L, 0L);
+        softly.assertAll();
     }
 
     private void put(String... objects) throws Exception {

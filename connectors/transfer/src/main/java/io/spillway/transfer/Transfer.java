@@ -31,8 +31,8 @@ public interface Transfer extends AutoCloseable {
         return List.of();
     }
 
-    /** Whether {@link #planned} may announce locks, so that an interrupted plan has to start again. */
-    default boolean mayLock() {
+    /** Whether {@link #planned} may announce locks or deletions, so that an interrupted plan has to start again. */
+    default boolean plansInOnePass() {
         return false;
     }
 

@@ -38,6 +38,7 @@ final class OddSource implements AutoCloseable {
         volatile int status = 200;
         /** The parameter of the listing that leaves it out, unless it is asked for by name. */
         volatile String omittedBy = "none";
+        volatile boolean listedByName = true;
 
         Version(String key, String text) {
             this.key = key;
@@ -90,7 +91,7 @@ final class OddSource implements AutoCloseable {
                 .collect(Collectors.joining());
         return versions.stream().filter(it -> it.key.startsWith(prefix) && it.key.compareTo(after) > 0)
                 .filter(it -> (all || it.equals(current(it.key)))
-                        && (it.key.equals(prefix) || !query.containsKey(it.omittedBy)))
+                        && ((it.listedByName && it.key.equals(prefix)) || !query.containsKey(it.omittedBy)))
                 .map(it -> "<%1$s><Key>%2$s</Key><VersionId>%3$s</VersionId><IsLatest>%4$b</IsLatest><LastModified>%5$s</LastModified><ETag>%6$s</ETag><Size>%7$d</Size></%1$s>"
                         .formatted(all ? "Version" : "Contents", it.key, it.id, it.equals(current(it.key)),
                                 Operator.OLD.minusSeconds(versions.indexOf(it)), it.etag, it.body.get().length()))

@@ -87,6 +87,11 @@ class SpillwaySourceIT extends S3ImportContract {
             assertThat(List.of(objects(versioned, "/plan"), objects(versioned, "/report/identical"))).containsOnly(6L);
             assertThat(operator.findings(versioned)).containsExactly("unlisted a", "unlisted b", "unlisted c-old/1");
             assertThat(text("short-versions", "a") + text("short-versions", "b")).isEqualTo("newnew");
+
+            var hidden = source.add("d", "its history is unknown");
+            hidden.omittedBy = "versions";
+            hidden.listedByName = false;
+            assertThat(operator.findings(operator.ask(source.command("shorter", "--wait")))).contains("withheld d");
         }
     }
 

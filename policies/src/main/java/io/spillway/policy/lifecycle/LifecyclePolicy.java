@@ -103,7 +103,8 @@ public final class LifecyclePolicy {
         Optional<Action> then = switch (rule.then()) {
             case Action.Hold hold -> Optional.of(hold);
             case Action.Tier _,Action.Store _,Action.Recall _,Action.Leave _ -> Optional.of(new Action.Leave());
-            case Action.Expire _,Action.Retain _ -> Optional.empty();
+            case Action.Retain retain -> Optional.of(retain);
+            case Action.Expire _ -> Optional.empty();
         };
         return then.map(action -> new Rule(unique("policy " + policy.name() + ", " + rule.name()), rule.when(),
                 action));

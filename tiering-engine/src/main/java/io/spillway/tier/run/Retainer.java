@@ -43,7 +43,7 @@ public final class Retainer {
 
     void add(Candidate version, Facts facts, Function<String, RuleTally> tallies) {
         Instant now = time.instant();
-        policy.retention(facts, now).ifPresent(wanted -> {
+        policy.lock(facts, now).ifPresent(wanted -> {
             RuleTally tally = tallies.apply(wanted.rule());
             tally.matched(version.generation().length());
             if (isDue(version, wanted, now)) {

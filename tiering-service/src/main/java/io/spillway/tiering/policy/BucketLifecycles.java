@@ -25,6 +25,7 @@ import io.spillway.cluster.api.registry.PolicyRecords.LifecyclePause;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.directory.ContainerEntries;
+import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.lifecycle.Lifecycle;
 import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class BucketLifecycles {
     /** The name of the runs, each of which is about all buckets. */
     public static final String NAME = "s3-lifecycle";
-    private static final String PREFIX = NAME + ":";
+    private static final String PREFIX = Policy.LIFECYCLE;
     /** Policies that are kept compiled. More buckets have theirs compiled again at each run. */
     private static final int KEPT = 1000;
     private static final Logger LOG = LoggerFactory.getLogger(BucketLifecycles.class);

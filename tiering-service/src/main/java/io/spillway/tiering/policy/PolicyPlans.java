@@ -260,6 +260,11 @@ public final class PolicyPlans implements AutoCloseable {
         if (!(planned.state() instanceof State.Done<Found>(Found found))) {
             throw new TierException("the plan is not complete; wait until it is");
         }
+        if (planned.change().plan().to().filter(next -> next.policy().retains()).isPresent()
+                && Duration.between(planned.change().plan().instant(), clock.instant()).abs().toDays() > 0) {
+            throw new TierException(
+                    "nothing was changed, because this plan shows the locks of another day; plan it again as of now");
+        }
         Basis now = basis(planned.change().plan());
         if (!now.equals(planned.change().basis())) {
             throw new TierException("nothing was changed, because " + difference(planned.change().basis(), now)

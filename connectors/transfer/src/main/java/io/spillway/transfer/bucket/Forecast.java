@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.ObjectLock.Mode;
 import io.spillway.cluster.api.object.ObjectLock.Retention;
+import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
@@ -25,15 +26,16 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
         return !policies.isEmpty();
     }
 
-    /** Whether the bucket locks new objects by itself. */
-    public boolean mayLock() {
-        return locks.hasDefault() || policies.stream().anyMatch(version -> version.policy().retains());
+    /** Whether the {@link #notices} may warn, which they can only after a whole pass. */
+    public boolean plansInOnePass() {
+        return locks.hasDefault() || policies.stream()
+                .anyMatch(version -> version.policy().retains() || !version.policy().folderDepths().isEmpty());
     }
 
     /** About all that has been counted. */
     public List<Notice> notices() {
         return Stream.concat(locks.notices().stream(), policies.stream().map(PolicyVersion::policy)
-                .filter(policy -> !policy.folderDepths().isEmpty())
+                .filter(policy -> !policy.folderDepths().isEmpty() && !policy.name().startsWith(Policy.LIFECYCLE))
                 .map(policy -> new Notice("This plan leaves out the rules of policy " + policy.name()
                         + " that ask about folders. They may move or DELETE a folder of which only the old files have arrived; pause the policy until the import is done.",
                         true)))
@@ -42,13 +44,20 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
 
     public void count(Facts facts, Tally tally) {
         policies.forEach(
-                version -> version.policy().retention(facts, clock.instant()).ifPresent(retained -> locks.planByRule(
+                version -> version.policy().lock(facts, clock.instant()).ifPresent(retained -> locks.planByRule(
                         new Retention(Mode.valueOf(retained.then().mode().name()), retained.until()))));
         of(facts).ifPresent(effect -> tally.add(effect, new Tally.Amount(1, facts.sizeKnown().orElse(0))));
     }
 
     public boolean expires(Facts facts) {
         return of(facts).filter(Effect::expires).isPresent();
+    }
+
+    /** Whether a missing copy is explained by an expiry. Folders are unknown here, and a rule on them may hold or retain it. */
+    public boolean surelyExpires(Facts facts) {
+        return expires(facts) && policies.stream().flatMap(version -> version.policy().rules().stream())
+                .noneMatch(
+                        rule -> (rule.isHold() || rule.retains()) && rule.when().folderDepths().findAny().isPresent());
     }
 
     /** An expiry wins over a move. */

@@ -153,8 +153,8 @@ public final class FolderImport implements Transfer {
     }
 
     @Override
-    public boolean mayLock() {
-        return forecast.mayLock();
+    public boolean plansInOnePass() {
+        return forecast.plansInOnePass();
     }
 
     @Override
@@ -281,7 +281,7 @@ public final class FolderImport implements Transfer {
             Optional<ObjectStat> object = bucket.current(key);
             tally.add(Count.TOTAL, file.length());
             if (object.isEmpty()) {
-                boolean expired = forecast.expires(facts(file));
+                boolean expired = forecast.surelyExpires(facts(file));
                 tally.add(expired ? Count.EXPIRED : Count.DIFFERENT, file.length());
                 if (!expired) {
                     tally.report(Kind.MISSING, name(), "");

@@ -113,7 +113,8 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
     }
 
     private void describe(VersionMatch match, Tally tally) {
-        listed.omission().ifPresent(detail -> tally.report(Kind.UNLISTED, name, detail));
+        listed.omission().ifPresent(detail -> tally
+                .report(detail.isEmpty() || name.endsWith("/") ? Kind.UNLISTED : Kind.WITHHELD, name, detail));
         if (isKept(match)) {
             tally.report(Kind.NEWER, name, "the bucket's latest version is not the source's");
         }
@@ -352,7 +353,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
             throws TransferException, ObjectStoreException, ObjectFailure {
         SourceVersion version = versions().get(index);
         if (match.copy(index).isEmpty()) {
-            if (forecast.matters() && forecast.expires(facts(index, () -> source.head(version)))) {
+            if (forecast.matters() && forecast.surelyExpires(facts(index, () -> source.head(version)))) {
                 return Count.EXPIRED;
             }
             tally.report(Kind.MISSING, name,

@@ -172,8 +172,8 @@ public final class S3Import implements Transfer {
     }
 
     @Override
-    public boolean mayLock() {
-        return profile.locks() || forecast.mayLock();
+    public boolean plansInOnePass() {
+        return profile.locks() || forecast.plansInOnePass();
     }
 
     @Override

@@ -108,7 +108,7 @@ final class SourceKeys {
         if (all.isEmpty() || (!endsWith(all, current)
                 && (!all.getLast().latest() || current.modified().isAfter(all.getLast().modified())))) {
             all.add(current);
-            return listed(all, Optional.of("no listing of versions has its current one"));
+            return listed(all, Optional.of("no listing of versions has its current one, so older ones may be missing"));
         }
         return listed(all, Optional.of("").filter(_ -> old && !all.equals(versions)));
     }

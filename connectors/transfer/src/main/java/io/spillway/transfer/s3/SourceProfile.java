@@ -64,7 +64,8 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
                 withheld.add(Withheld.VERSIONS);
             }
         }
-        known |= versioned;
+        known = known || versioned
+                || (!withheld.isEmpty() && sample(source, false).filter(one -> hasVersionId(source, one)).isPresent());
         Optional<SourceVersion> sample = known ? sample(source, versioned) : Optional.empty();
         if (versioned && sample.filter(one -> isHeadDenied(source, one) && !isHeadDenied(source, one.withoutId()))
                 .isPresent()) {
@@ -116,6 +117,16 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
                             .noneMatch(rule -> rule.objectOwnership() == ObjectOwnership.BUCKET_OWNER_ENFORCED);
         } catch (SdkException _) {
             return true;
+        }
+    }
+
+    private static boolean hasVersionId(S3Source source, SourceVersion current) {
+        try {
+            String id = source.client()
+                    .headObject(request -> request.bucket(source.where().bucket()).key(current.key())).versionId();
+            return id != null && !id.equals("null");
+        } catch (SdkException _) {
+            return false;
         }
     }
 
