@@ -5,7 +5,6 @@ import java.net.URL;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.cluster.api.state.StateKind;
-import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.system.cluster.Nodes;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;

@@ -60,7 +60,7 @@ record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> line
                 rule -> rule.when().asksFor(Facts.ElapsedFact.IDLE) || rule.when().folderDepths().findAny().isPresent())
                 .map(rule -> "rule \"" + rule.name() + "\" is counted as if nothing were "
                         + (rule.when().folderDepths().findAny().isPresent() ? "read, added or deleted" : "read")
-                        + " from now on")
+                        + " from now on; without a recorded read, idle time counts from the write")
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 

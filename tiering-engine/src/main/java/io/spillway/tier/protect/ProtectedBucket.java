@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -46,12 +45,10 @@ public final class ProtectedBucket {
     private static final Logger LOG = LoggerFactory.getLogger(ProtectedBucket.class);
     private static final int PAGE = 4096;
     /** Open intents take room in the bucket's file, and each scan reads them. */
-    private static final int MAX_PLANNED = 16 * PAGE;
+    static final int MAX_PLANNED = 16 * PAGE;
     private static final Duration POLL = Duration.ofMillis(100);
     /** A hold may end by age or by a tag. */
     private static final Duration REVIEW_EVERY = Duration.ofHours(6);
-    /** Each release takes a backup of its own. */
-    private static final Duration RELEASE_EVERY = Duration.ofMinutes(10);
     /** So many bytes fill their packs, so uploading them between two rounds adds hardly a request. */
     private static final long WORTH_AN_UPLOAD = 64 << 20;
     private static final int LOOKS_IN_A_ROUND = 5;
@@ -63,6 +60,7 @@ public final class ProtectedBucket {
     private final NamespaceBackup namespace;
     private final ContainerEntry bucket;
     private final ProtectionAlarms alarms;
+    private final HistoryRelease release;
     private final AtomicBoolean running = new AtomicBoolean();
     /** Held while copies are planned and started, so that newer writes do not take the slots of older ones. */
     private final Semaphore starting = new Semaphore(1);
@@ -75,7 +73,6 @@ public final class ProtectedBucket {
     private volatile Instant reviewed = Instant.EPOCH;
     private long backupNanos;
     private long due = System.nanoTime();
-    private Instant released = Instant.EPOCH;
     /** The last version of the first copy that was planned, and an intent of its page. */
     private Optional<VersionId> seeded = Optional.empty();
     private Optional<Intent> seedMark = Optional.empty();
@@ -97,6 +94,7 @@ public final class ProtectedBucket {
         this.namespace = namespace;
         this.bucket = bucket;
         this.policy = policy;
+        this.release = new HistoryRelease(ports, bucket.ref());
         this.alarms = new ProtectionAlarms(ports, bucket);
     }
 
@@ -225,7 +223,7 @@ public final class ProtectedBucket {
                 failure = Optional.of(String.valueOf(e.getMessage()));
             }
         }
-        release(target);
+        release.plan(target, wanted());
     }
 
     private Progress progress() throws ObjectStoreException {
@@ -379,32 +377,5 @@ public final class ProtectedBucket {
         }
         queue.publish(ref(), before, time);
         return Optional.empty();
-    }
-
-    /** Lets versions that were set aside leave the volumes. A move to the target that has them uploads nothing. */
-    private void release(Target target) throws ObjectStoreException {
-        Instant now = ports.clock().instant();
-        if (!wanted().history().isPositive() || Duration.between(released, now).abs().compareTo(RELEASE_EVERY) < 0) {
-            return;
-        }
-        var cause = new Cause.ByRequest(Cause.ByRequest.HISTORY, now.truncatedTo(ChronoUnit.HOURS));
-        // A batch takes versions for a minute.
-        Instant before = now.minus(Collections.max(List.of(wanted().keepLocal(), Duration.ofMinutes(1))));
-        for (int versions = 0; versions < MAX_PLANNED;) {
-            Optional<ProtectionQueue.Batch> batch = queue.unreleased(ref(), before);
-            if (batch.isEmpty()) {
-                released = now;
-                return;
-            }
-            ports.journal().plan(ref(),
-                    batch.get().versions().stream()
-                            .filter(version -> version.hasCopy() && version.target().equals(Optional.of(target.name())))
-                            .map(Candidate::generation).toList(),
-                    cause,
-                    new Movement.Tier(target.name(), target.fingerprint(), target.storageClass(), Duration.ZERO));
-            queue.released(ref(), batch.get().id());
-            ports.wake().run();
-            versions += batch.get().versions().size() + 1;
-        }
     }
 }

@@ -28,9 +28,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The same service behind TLS, over a store whose bytes lie in files. */
 class TlsTest {
-    private static final GatewayLimits.Patience SHORT = new GatewayLimits.Patience(Duration.ofSeconds(3),
-            Duration.ofSeconds(20), Duration.ofSeconds(20), Duration.ofMinutes(1), Duration.ofSeconds(2));
-
     @TempDir
     Path folder;
     private TieredNode node;
@@ -44,10 +41,16 @@ class TlsTest {
             }
         }
         node = TieredNode.in(folder);
+        serve(Duration.ofMinutes(2));
+    }
+
+    private void serve(Duration forHeaders) throws Exception {
+        var timeouts = new GatewayLimits.Patience(forHeaders, Duration.ofSeconds(20), Duration.ofSeconds(20),
+                Duration.ofMinutes(1), Duration.ofSeconds(2));
         gateway = GatewayFixture.start(node.store(),
                 c -> Configurations.withLimits(
                         Configurations.withTls(c, folder.resolve("rsa.crt"), folder.resolve("rsa.key")),
-                        new GatewayLimits(20, 4, 1 << 10, SHORT)),
+                        new GatewayLimits(20, 4, 1 << 10, timeouts)),
                 Clock.systemUTC());
     }
 
@@ -98,7 +101,9 @@ class TlsTest {
     }
 
     @Test
-    void whoeverDoesNotSpeakTlsIsClosedSoon() throws IOException {
+    void whoeverDoesNotSpeakTlsIsClosedSoon() throws Exception {
+        gateway.close();
+        serve(Duration.ofSeconds(3));
         try (RawConnection plain = new RawConnection(gateway); RawConnection silent = new RawConnection(gateway)) {
             assertThat(plain.send("GET / HTTP/1.1\r\nhost: x\r\n\r\n").isClosedByGateway()).isTrue();
             assertThat(silent.isClosedByGateway()).isTrue();

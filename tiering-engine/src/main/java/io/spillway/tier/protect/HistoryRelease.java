@@ -1,0 +1,58 @@
+package io.spillway.tier.protect;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.policy.Protection;
+import io.spillway.tier.target.Target;
+
+/** Lets one bucket's versions that were set aside leave the volumes. A move to the target that has them uploads nothing. */
+final class HistoryRelease {
+    /** Each release takes a backup of its own. */
+    private static final Duration RELEASE_EVERY = Duration.ofMinutes(10);
+
+    private final ProtectionPorts ports;
+    private final ContainerRef bucket;
+    private Instant released = Instant.EPOCH;
+
+    HistoryRelease(ProtectionPorts ports, ContainerRef bucket) {
+        this.ports = ports;
+        this.bucket = bucket;
+    }
+
+    void plan(Target target, Protection wanted) throws ObjectStoreException {
+        Instant now = ports.clock().instant();
+        if (!wanted.history().isPositive() || Duration.between(released, now).abs().compareTo(RELEASE_EVERY) < 0) {
+            return;
+        }
+        var cause = new Cause.ByRequest(Cause.ByRequest.HISTORY, now.truncatedTo(ChronoUnit.HOURS));
+        // A batch takes versions for a minute.
+        Instant before = now.minus(Collections.max(List.of(wanted.keepLocal(), Duration.ofMinutes(1))));
+        for (int versions = 0; versions < ProtectedBucket.MAX_PLANNED;) {
+            Optional<ProtectionQueue.Batch> batch = ports.queue().unreleased(bucket, before);
+            if (batch.isEmpty()) {
+                released = now;
+                return;
+            }
+            ports.journal().plan(bucket,
+                    batch.get().versions().stream()
+                            .filter(version -> version.hasCopy() && version.target().equals(Optional.of(target.name())))
+                            .map(Candidate::generation).toList(),
+                    cause,
+                    new Movement.Tier(target.name(), target.fingerprint(), target.storageClass(), Duration.ZERO));
+            ports.queue().released(bucket, batch.get().id());
+            ports.wake().run();
+            versions += batch.get().versions().size() + 1;
+        }
+    }
+}
