@@ -41,6 +41,10 @@ public final class CapacityPolicy {
                 capacity.window(), capacity.budget(), capacity.minStay(), capacity.brake(), rules);
     }
 
+    public static boolean isBorrowed(Rule rule) {
+        return rule.when().leaves().anyMatch(leaf -> leaf instanceof Predicate.Residual(Within _));
+    }
+
     private static void borrow(List<Rule> rules, Policy owner, String rule, Predicate when) {
         String name = QualifiedName.local(owner.name()) + "/" + rule;
         while (rules.stream().map(Rule::name).anyMatch(name::equals)) {

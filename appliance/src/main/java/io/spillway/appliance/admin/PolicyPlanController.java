@@ -190,7 +190,10 @@ public class PolicyPlanController {
         return new PlanAnswer(planned.id(), planned.change().policy(),
                 planned.change().plan().from().map(PolicyVersion::number).orElse(null),
                 next.map(PolicyVersion::number).orElse(null),
-                next.map(version -> version.policy().run().toString()).orElse(null), state, problem, looked,
+                next.map(version -> version.policy().run()
+                        + (version.policy().applies().beside() ? ", and whenever its mark is crossed" : ""))
+                        .orElse(null),
+                state, problem, looked,
                 buckets.gained(), buckets.lost(), buckets.kept(),
                 next.map(version -> version.policy().rules().stream()
                         .map(rule -> answer(rule, found)).toList())

@@ -80,12 +80,13 @@ final class PolicyFactory {
 
     @Singleton
     PolicyScheduler scheduler(TieringEngine engine, PolicyRegistry policies, PolicyRecords records,
-            PriceContract contract, AlarmBook alarms) {
+            PriceContract contract, AlarmBook alarms, ClusterNode node) {
         contract.alarm().ifPresent(alarm -> alarms.raise("prices", alarm));
         policies.frozen().forEach((policy, why) -> alarms.raise("policy " + policy, why));
         policies.lookAtEmptied(alarms);
         var scheduler = shutdown.add("policy scheduler",
-                new PolicyScheduler(engine, policies, records, clock, directory::leads));
+                new PolicyScheduler(engine, policies, records, clock, directory::leads,
+                        () -> node.readNotes().flush(node.directory())));
         scheduler.tellOfLastRuns();
         return scheduler;
     }

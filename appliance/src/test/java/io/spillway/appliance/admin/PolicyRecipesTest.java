@@ -224,6 +224,17 @@ class PolicyRecipesTest {
         softly.assertAll();
     }
 
+    @Test
+    void aRunKnowsTheReadsOfTheLastMinute() throws Exception {
+        put("read/a", "read/b", "unread/a");
+        pass(100);
+        assertThat(plan("{ name: end, when: object.reads(days(7)) == 0, then: { expire: {} } }").warnings())
+                .anyMatch(warning -> warning.contains("DELETES by read counts"));
+        assertThat(apply("{ name: end, when: folder(1).idle > days(90), then: { expire: {} } }")).containsExactly(3L);
+        assertThat(tier.read("raw", "read/a")).isNotEmpty();
+        assertThat(run()).containsExactly(1L);
+    }
+
     private void put(String... objects) throws Exception {
         for (String key : objects) {
             tier.put("raw", key, new byte[100_000]);

@@ -46,7 +46,7 @@ class PolicyAuthorTest {
         appliance = Appliance.start(
                 new Configuration.Builder().data(folder.resolve("data").toString()).s3("127.0.0.1:0")
                         .admin("127.0.0.1:0")
-                        .set("import.folders=" + share).set("buckets=raw,other").set("tier.release-grace=0s").build(),
+                        .set("import.folders=" + share).set("buckets=raw,other").build(),
                 "test", Map.of(), Clock.systemUTC(), Optional.empty());
         done("bucket import " + share + " raw --yes --wait");
         done("target add cold --type directory --path " + folder.resolve("cold"));
@@ -67,7 +67,7 @@ class PolicyAuthorTest {
                 """
                         { name: legal, when: object.key == "400", then: { hold: {} } }, { name: hot, when: object.key == "1", then: { recall: {} } }"""));
         assertThat(done("policy apply --yes " + policy("capacity", "*", "*", FULL))).containsPattern("room 0 3 ")
-                .contains("own/legal 1");
+                .contains("own/legal 1", "cannot reach its low mark").doesNotContain("holds nothing");
         assertThat(run("policy plan " + policy("second", "*", "r*", FULL)).err())
                 .containsIgnoringWhitespaces("one capacity policy");
 
@@ -76,6 +76,7 @@ class PolicyAuthorTest {
         DisasterScenario.await(() -> tiered().equals(List.of("100", "200")));
         assertThat(done("policy history capacity --json")).containsIgnoringWhitespaces("\"by\":\"capacity\"");
         DisasterScenario.await(() -> run("status").out().contains("cannot free enough space"));
+        DisasterScenario.await(() -> done("object explain --json raw/100").matches("(?i).*\"released\".*"));
         assertThat(done("object explain raw/400")).contains("own/legal");
 
         done("policy delete own --yes");

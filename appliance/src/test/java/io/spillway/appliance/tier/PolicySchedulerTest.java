@@ -51,7 +51,7 @@ class PolicySchedulerTest {
                 new Class<?>[]{Candidates.class}, (_, _, _) -> false);
         var policies = new PolicyRegistry(records, null, null, Map.of(), _ -> Set.of(), null, candidates, Duration.ZERO,
                 Clock.systemUTC());
-        try (var runs = new PolicyScheduler(null, policies, records, Clock.systemUTC(), () -> true)) {
+        try (var runs = new PolicyScheduler(null, policies, records, Clock.systemUTC(), () -> true, () -> {})) {
             runs.start();
             runs.resume("archive");
             assertThat(again.await(2, TimeUnit.MINUTES)).isTrue();
@@ -139,7 +139,7 @@ class PolicySchedulerTest {
                         return method.invoke(tier.records(), arguments);
                     });
             try (PolicyScheduler runs = new PolicyScheduler(tier.engine(), tier.policies(), records, clock,
-                    () -> true)) {
+                    () -> true, () -> {})) {
                 runs.ask("broken", Optional.empty());
                 runs.ask("fine", Optional.empty());
                 assertThat(runs.runDue()).isEqualTo(2);

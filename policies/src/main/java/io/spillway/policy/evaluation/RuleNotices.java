@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.spillway.policy.CapacityPolicy;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
 import io.spillway.policy.fact.Facts;
@@ -71,7 +72,8 @@ public final class RuleNotices {
         this.policy = policy;
         this.now = now;
         this.later = now.plus(AHEAD);
-        this.counts = policy.rules().stream().filter(rule -> rule.pressure() == null)
+        this.counts = policy.rules().stream()
+                .filter(rule -> rule.pressure() == null && !CapacityPolicy.isBorrowed(rule))
                 .map(rule -> new Count(policy, rule))
                 .toList();
         // An author who uses both in one rule knows the difference.

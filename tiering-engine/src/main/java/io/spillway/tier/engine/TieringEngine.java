@@ -320,9 +320,20 @@ public final class TieringEngine implements AutoCloseable {
 
     /** The policy as a run would get it at the pool's present level. Changes nothing. */
     public Policy pressed(Policy.PolicyVersion version, Instant instant) throws ObjectStoreException {
-        return parts.relief()
-                .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING), engines::releasedElsewhere)
-                .policy().policy();
+        return pressed(version, instant, _ -> {});
+    }
+
+    /** @param notes told the pool's level and a goal that is out of reach, if the policy has a capacity rule */
+    public Policy pressed(Policy.PolicyVersion version, Instant instant, Consumer<String> notes)
+            throws ObjectStoreException {
+        var pressed = parts.relief()
+                .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING), engines::releasedElsewhere);
+        if (version.policy().rules().stream().anyMatch(rule -> rule.pressure() != null)) {
+            notes.accept(pressed.shortfall().map("it cannot reach its low mark: "::concat)
+                    .orElseGet(() -> "the pool is %.0f%% full, counting the volumes' reserve"
+                            .formatted(100 * ports.store().pool().use().get().used())));
+        }
+        return pressed.request().policy().policy();
     }
 
     /** Whether a rule of the policy has space to free now. If none has, its alarm ends. */

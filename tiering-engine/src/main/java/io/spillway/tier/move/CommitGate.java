@@ -11,4 +11,9 @@ import io.spillway.cluster.api.transition.Intent;
 public interface CommitGate {
     /** Which of these intents of one container must not be committed now, and why. */
     Map<Intent, String> objections(List<Intent> intents) throws ObjectStoreException;
+
+    /** Whether the move is to free space now, so that its local copy gets no grace period. */
+    default boolean isUrgent(Intent intent) {
+        return false;
+    }
 }

@@ -1,9 +1,11 @@
 package io.spillway.tier.move;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 
+import io.spillway.cluster.api.transition.Intent;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.pace.ClientsFirst;
@@ -15,6 +17,10 @@ public record MoveContext(IntentJournal journal, Packer packer, Attempts attempt
     /** Whole milliseconds, which is what rows keep; a state must be equal to itself after it was stored. */
     Instant now() {
         return time.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    Duration releaseGrace(Intent intent) {
+        return gate.isUrgent(intent) ? Duration.ZERO : settings.releaseGrace();
     }
 
     /** Bytes that are read so that clients do not wait. */

@@ -319,7 +319,7 @@ final class Mover {
             throw drop(verified, objection);
         }
         Duration keep = ((Movement.Tier) intent.movement()).keepLocal();
-        advance(Step.COMMIT, verified.commit(context.now().plus(keep).plus(context.settings().releaseGrace())));
+        advance(Step.COMMIT, verified.commit(context.now().plus(keep).plus(context.releaseGrace(intent))));
     }
 
     private void advance(Step step, TransitionState next) throws ObjectStoreException, Left {

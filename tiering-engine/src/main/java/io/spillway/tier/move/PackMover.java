@@ -255,7 +255,7 @@ final class PackMover {
             return agreed;
         }
         Movement.Tier movement = (Movement.Tier) agreed.getFirst().movement();
-        Instant releaseDue = context.now().plus(context.settings().releaseGrace()).plus(movement.keepLocal());
+        Instant releaseDue = context.now().plus(context.releaseGrace(agreed.getFirst())).plus(movement.keepLocal());
         Set<IntentId> committed = context.journal().commit(new SharedPack(pack.expected(), pack.remote(),
                 pack.evidence(), releaseDue, intents.size(), PackEntry.bytes(pack.places()), context.deadUntil(),
                 agreed, places));

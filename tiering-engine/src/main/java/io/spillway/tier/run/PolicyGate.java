@@ -82,6 +82,12 @@ public final class PolicyGate implements CommitGate {
         return objections;
     }
 
+    @Override
+    public boolean isUrgent(Intent intent) {
+        return intent.cause() instanceof Cause.ByRule rule
+                && versions.newest(rule.policy()).filter(version -> version.policy().applies().beside()).isPresent();
+    }
+
     /** Whether a hold keeps a version on the premises. Folders are unknown here: a project that is held while in use still gets its copies. */
     public static Predicate<Candidate> isHeld(PolicyVersion version, ContainerEntry container, Instant now) {
         return version.policy().rules().stream().noneMatch(Rule::isHold)

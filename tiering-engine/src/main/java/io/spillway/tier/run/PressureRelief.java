@@ -138,8 +138,8 @@ public final class PressureRelief {
     }
 
     /** What {@link #apply} would return now. It stores nothing, and keeps no run or release waiting. */
-    public RunRequest preview(RunRequest request, LongSupplier releasedElsewhere) throws ObjectStoreException {
-        return press(request, releasedElsewhere, copyOfLatch(request.policy().policy())).request();
+    public Pressed preview(RunRequest request, LongSupplier releasedElsewhere) throws ObjectStoreException {
+        return press(request, releasedElsewhere, copyOfLatch(request.policy().policy()));
     }
 
     private KeptTexts copyOfLatch(Policy policy) throws ObjectStoreException {

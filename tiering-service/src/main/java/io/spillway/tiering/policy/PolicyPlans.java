@@ -7,10 +7,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,6 +28,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.Terms;
+import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.plan.NextRun;
@@ -80,8 +84,10 @@ public final class PolicyPlans implements AutoCloseable {
      *
      * @param text that would be in force; empty when the policy is to end
      * @param basis what the plan stands on, see {@link #basis}
+     * @param pool what the plan has found of the pool's level
      */
-    public record Change(String policy, Optional<String> text, PolicyPlan plan, Basis basis) {}
+    public record Change(String policy, Optional<String> text, PolicyPlan plan, Basis basis,
+            AtomicReference<Optional<String>> pool) {}
 
     /** A plan, and how far it is. */
     public record Planned(String id, Change change, State<Found> state) {}
@@ -116,19 +122,22 @@ public final class PolicyPlans implements AutoCloseable {
     private Planned begin(String policy, Optional<String> text, Optional<PolicyVersion> next, Optional<Instant> at)
             throws ObjectStoreException {
         Instant instant = at.orElseGet(clock::instant);
+        var pool = new AtomicReference<Optional<String>>(Optional.empty());
         var plan = new PolicyPlan(candidates, transitions, engine.copies(), policies.newest(policy), next, instant,
-                new NextRun(() -> next.isPresent() ? terms(next.get().policy(), instant) : Terms.unpriced(instant)));
-        return planned(reads.begin(new Change(policy, text, plan, basis(plan)),
+                new NextRun(() -> next.isPresent()
+                        ? terms(next.get().policy(), instant, note -> pool.set(Optional.of(note)))
+                        : Terms.unpriced(instant)));
+        return planned(reads.begin(new Change(policy, text, plan, basis(plan), pool),
                 course -> plan.find(course::looked, course::goesOn)));
     }
 
-    private Terms terms(Policy policy, Instant instant) throws ObjectStoreException {
+    private Terms terms(Policy policy, Instant instant, Consumer<String> notes) throws ObjectStoreException {
         try {
             return conditions.of(policy,
-                    conditions.terms(BillRequest.PLAIN, instant).inOneCurrency(policy.targets().toList()));
+                    conditions.terms(BillRequest.PLAIN, instant).inOneCurrency(policy.targets().toList()), notes);
         } catch (TierException _) {
             // An invalid price book has its own alarm, and runs have no prices then either.
-            return conditions.of(policy, Terms.unpriced(instant));
+            return conditions.of(policy, Terms.unpriced(instant), notes);
         }
     }
 
@@ -162,6 +171,13 @@ public final class PolicyPlans implements AutoCloseable {
         List<String> warnings = new ArrayList<>(planned.change().plan().to()
                 .map(version -> policies.goingNowhere(version.policy())).orElse(List.of()));
         warnings.addAll(found.notices());
+        Objects.requireNonNull(planned.change().pool().get()).ifPresent(warnings::add);
+        planned.change().plan().to().stream().flatMap(version -> version.policy().rules().stream())
+                .filter(rule -> rule.then() instanceof Action.Expire
+                        && rule.when().leaves().anyMatch(Predicate.ReadsAtLeast.class::isInstance))
+                .forEach(rule -> warnings.add(
+                        "rule \"" + rule.name() + "\" DELETES by read counts, which miss reads before an import and"
+                                + " under heavy load; objects in use may go. Use object.idle"));
         planned.change().plan().to().ifPresent(version -> warnings.addAll(unprotected(version.policy())));
         historyCut(planned).ifPresent(cut -> warnings.add("this " + cut
                 + ". What is no longer covered is destroyed after a day, so only an operator can apply it"));

@@ -51,8 +51,9 @@ public final class PolicyScheduler implements AutoCloseable {
     private static final Duration LONGEST_REST = Duration.ofSeconds(20);
     /** A run that is due already may have to wait for another one. */
     private static final Duration SHORTEST_REST = Duration.ofSeconds(1);
-    /** While the pool stays above its mark. Each such run may read all objects. */
-    private static final Duration PRESSED_EVERY = Duration.ofMinutes(10);
+    /** While the pool stays above its mark. A run may read all objects, so a long one rests some times as long as it took. */
+    private static final Duration PRESSED_EVERY = Duration.ofMinutes(1);
+    private static final int PRESSED_REST = 4;
     /** What a run repeats at most after a restart. */
     private static final Duration NOTED_EVERY = Duration.ofSeconds(5);
     private static final Duration CLOSING = Duration.ofSeconds(4);
@@ -68,6 +69,8 @@ public final class PolicyScheduler implements AutoCloseable {
     private final PolicyRecords records;
     private final Clock clock;
     private final BooleanSupplier turn;
+    /** So that a run does not take for idle what clients have just read through this node. */
+    private final Runnable storeReads;
     private final Line ofPolicies = new Line();
     private final Line ofLifecycles = new Line();
     private volatile @Nullable Counted counted;
@@ -84,8 +87,9 @@ public final class PolicyScheduler implements AutoCloseable {
 
     /** @param turn whether this node runs policies now, and not another one */
     public PolicyScheduler(TieringEngine engine, PolicyRegistry policies, PolicyRecords records, Clock clock,
-            BooleanSupplier turn) {
+            BooleanSupplier turn, Runnable storeReads) {
         this.turn = turn;
+        this.storeReads = storeReads;
         this.engine = engine;
         this.policies = policies;
         this.records = records;
@@ -318,7 +322,9 @@ public final class PolicyScheduler implements AutoCloseable {
                     && records.runs(name).stream().noneMatch(run -> run.state().isOpen()
                             || run.trigger() == Trigger.CAPACITY && run.version() == version.number()
                                     && Duration.between(run.ended().orElse(run.asked()), now()).abs()
-                                            .compareTo(PRESSED_EVERY) < 0);
+                                            .compareTo(PRESSED_EVERY.plus(
+                                                    Duration.between(run.instant(), run.ended().orElse(run.instant()))
+                                                            .multipliedBy(PRESSED_REST))) < 0);
         } catch (ObjectStoreException e) {
             LOG.warn("The marks of policy {} cannot be checked now: {}", name, e.getMessage());
             return false;
@@ -327,6 +333,7 @@ public final class PolicyScheduler implements AutoCloseable {
 
     private void run(PolicyRunRecord entered) {
         try {
+            storeReads.run();
             if (entered.policy().equals(BucketLifecycles.NAME)) {
                 runLifecycles(entered);
                 return;

@@ -3,6 +3,7 @@ package io.spillway.tiering.policy;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -32,9 +33,15 @@ public record RunConditions(TieringEngine engine, PriceCatalog prices, Supplier<
 
     /** Adds the conditions of a policy's next run. If a capacity rule acts, this reads the policy's buckets. */
     public Terms of(Policy policy, Terms terms) throws ObjectStoreException {
-        return terms.under(new Conditions(Optional.of(engine.pressed(new PolicyVersion(policy, 0), terms.from())),
-                engine.spent(policy, terms.from()), target -> link(target, terms.bytesPerSecond()),
-                Optional.of(upkeep)));
+        return of(policy, terms, _ -> {});
+    }
+
+    /** @param notes told what a plan has to say about the pool */
+    public Terms of(Policy policy, Terms terms, Consumer<String> notes) throws ObjectStoreException {
+        return terms
+                .under(new Conditions(Optional.of(engine.pressed(new PolicyVersion(policy, 0), terms.from(), notes)),
+                        engine.spent(policy, terms.from()), target -> link(target, terms.bytesPerSecond()),
+                        Optional.of(upkeep)));
     }
 
     /** A pair is as slow as its slower target, and has the budgets of both. */
