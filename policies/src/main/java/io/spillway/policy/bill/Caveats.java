@@ -124,6 +124,12 @@ record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> line
             found.add((terms.readShare() == 0 ? "reads by clients and savings" : "savings")
                     + " from compression are unknown, and left out");
         }
+        if (terms.conditions().upkeep().isPresent()
+                && lines.stream().anyMatch(line -> !line.target.equals(Line.HERE))) {
+            found.add(
+                    "this includes upkeep: a target gets health checks, listings and backups even while all buckets are idle;"
+                            + " a lower tier.audit-requests makes listings rarer");
+        }
         if (result.merged() && result.traffic().targets().stream()
                 .anyMatch(target -> result.traffic().sum(target, 0, Integer.MAX_VALUE, TrafficLog.Purpose.COMPACTION)
                         .uploads() > 0)) {

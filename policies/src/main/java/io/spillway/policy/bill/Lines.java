@@ -168,8 +168,11 @@ final class Lines implements Replay.Observer {
         List<Money> months = each(month -> out
                 ? tariff.map(prices -> month(line, prices, month)).orElse(Money.UNKNOWN)
                 : here(line.kept, month).orElse(Money.ZERO)
-                        .minus(tariff.map(prices -> month(line, prices, month)).orElse(
-                                Money.UNKNOWN)));
+                        // A recall leaves the protecting copy in its target.
+                        .minus(tariff
+                                .map(prices -> isProtectedIn(line.target) ? Money.ZERO : month(line, prices, month))
+                                .orElse(
+                                        Money.UNKNOWN)));
         // A protective copy saves nothing here, so it has no break-even.
         List<Money> staying = out && terms.here().isPresent() && !copies.equals(Optional.of(line))
                 ? each(month -> staying(line, month))

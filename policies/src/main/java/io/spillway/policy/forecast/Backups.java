@@ -2,17 +2,21 @@ package io.spillway.policy.forecast;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
+import io.spillway.policy.Policy;
+import io.spillway.policy.Rule;
 import io.spillway.policy.forecast.TrafficLog.Purpose;
 
 /** The metadata backups of a replay: before each release, before garbage is removed, and on schedule. */
@@ -26,7 +30,10 @@ final class Backups {
     private static final Duration CHAIN = Duration.ofDays(30);
     /** The collector renews a backup that is this old. */
     private static final Duration RENEWAL = Duration.ofDays(1);
-    private static final Duration ROUND = Duration.ofMinutes(1);
+    static final Duration ROUND = Duration.ofMinutes(1);
+    /** Backups omit held inline objects, so under a hold the schedule makes a full one this often. */
+    private static final Duration HOLDS_AGAIN = Duration.ofDays(7);
+    /** So many days keep their last backup. */
     private static final int KEPT = 7;
 
     private final Agenda agenda;
@@ -35,6 +42,7 @@ final class Backups {
     private final Map<String, Folder> settings = new HashMap<>();
     /** The target to which each change is backed up at once. */
     private final Optional<String> protecting;
+    private final boolean holds;
     private final Set<String> owed = new HashSet<>();
 
     /** A bucket's metadata file. */
@@ -63,8 +71,9 @@ final class Backups {
 
     private record Copy(Instant made, double bytes) {}
 
-    Backups(Agenda agenda, TrafficLog log, Map<String, Bucket> buckets, Optional<String> protecting) {
-        this.protecting = protecting;
+    Backups(Agenda agenda, TrafficLog log, Map<String, Bucket> buckets, Policy policy) {
+        this.protecting = policy.protect().target();
+        this.holds = policy.rules().stream().anyMatch(Rule::isHold);
         this.agenda = agenda;
         this.log = log;
         this.buckets = buckets;
@@ -97,11 +106,27 @@ final class Backups {
         }
     }
 
+    /** Lists all backups, and the open uploads too if a bucket is unchanged. */
     void scheduled(String target, double times) {
-        log.add(target, Purpose.BACKUPS, agenda.now(),
-                Traffic.asking(2 + Math.floorDiv(buckets.size() * KEPT, Audits.PAGE), 0).times(times));
-        buckets.values().stream().filter(bucket -> folder(bucket, target).changes != bucket.changes)
-                .forEach(bucket -> send(bucket, target));
+        Instant now = agenda.now();
+        boolean anyUnchanged = false;
+        for (Bucket bucket : buckets.values()) {
+            Folder folder = folder(bucket, target);
+            boolean unchanged = folder.changes == bucket.changes;
+            anyUnchanged |= unchanged;
+            if (holds && !folder.copies.isEmpty() && !folder.copies.getLast().made.plus(HOLDS_AGAIN).isAfter(now)) {
+                log.add(target, Purpose.BACKUPS, now, Traffic.asking(unchanged ? 1 : 0, 0));
+                send(bucket, target, /* full= */ true);
+            } else if (!unchanged) {
+                send(bucket, target);
+            } else if (prune(folder, target, KEPT)) {
+                // The newest backup is verified before older ones go.
+                log.add(target, Purpose.BACKUPS, now, Traffic.asking(4, 2));
+            }
+        }
+        log.add(target, Purpose.BACKUPS, now,
+                Traffic.asking((anyUnchanged ? 2 : 1) + Math.floorDiv(buckets.size() * KEPT, Audits.PAGE), 0)
+                        .times(times));
         sendSettings(target, times);
     }
 
@@ -140,10 +165,14 @@ final class Backups {
     }
 
     private void send(Bucket bucket, String target) {
+        send(bucket, target, /* full= */ false);
+    }
+
+    private void send(Bucket bucket, String target, boolean full) {
         Folder folder = folder(bucket, target);
         if (EMPTY + bucket.bytes < INCREMENTAL) {
             store(folder, target, EMPTY + bucket.bytes, KEPT, 1);
-        } else if (folder.copies.isEmpty() || folder.copies.getLast().made.plus(CHAIN).isBefore(agenda.now())) {
+        } else if (full || folder.copies.isEmpty() || folder.copies.getLast().made.plus(CHAIN).isBefore(agenda.now())) {
             store(folder, target, EMPTY + bucket.bytes, 2, 1);
         } else {
             log.add(target, Purpose.BACKUPS, agenda.now(), Traffic
@@ -163,14 +192,33 @@ final class Backups {
         Instant now = agenda.now();
         int listings = folder.copies.isEmpty() ? 2 : 1;
         folder.copies.add(new Copy(now, bytes));
-        double pruned = 0;
-        while (folder.copies.size() > kept
-                || folder.copies.stream().filter(copy -> copy.made.plus(CHAIN).isBefore(now)).count() > 1) {
-            pruned += folder.copies.remove().bytes;
-        }
+        log.store(target, Purpose.BACKUPS, now, bytes);
         log.add(target, Purpose.BACKUPS, now,
-                Traffic.uploading(1, 0, bytes).plus(Traffic.asking(listings, pruned > 0 ? 3 : 2)).times(times));
-        log.store(target, Purpose.BACKUPS, now, bytes - pruned);
+                Traffic.uploading(1, 0, bytes).plus(Traffic.asking(listings, prune(folder, target, kept) ? 3 : 2))
+                        .times(times));
+    }
+
+    /**
+     * Keeps the last backup of each hour for a day and of so many days, but only one that is older than {@link #CHAIN}. Returns whether
+     * any went.
+     */
+    private boolean prune(Folder folder, String target, int kept) {
+        int before = folder.copies.size();
+        Instant dayBefore = folder.copies.getLast().made.truncatedTo(ChronoUnit.HOURS).minus(1, ChronoUnit.DAYS);
+        Set<Instant> hours = new HashSet<>();
+        Set<Instant> days = new HashSet<>();
+        boolean tooOld = false;
+        for (Iterator<Copy> copies = folder.copies.descendingIterator(); copies.hasNext();) {
+            Copy copy = copies.next();
+            boolean ofHour = !copy.made.isBefore(dayBefore) && hours.add(copy.made.truncatedTo(ChronoUnit.HOURS));
+            boolean ofDay = days.size() < kept && days.add(copy.made.truncatedTo(ChronoUnit.DAYS));
+            if (tooOld || !(ofHour || ofDay)) {
+                copies.remove();
+                log.store(target, Purpose.BACKUPS, agenda.now(), -copy.bytes);
+            }
+            tooOld |= !copy.made.plus(CHAIN).isAfter(agenda.now());
+        }
+        return folder.copies.size() < before;
     }
 
     private Bucket bucket(String name) {

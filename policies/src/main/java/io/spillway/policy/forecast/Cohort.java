@@ -25,6 +25,8 @@ public final class Cohort {
 
     /** {@link #HERE}, or the target that the versions were moved to. */
     String place;
+    /** The last one that a rule has given them; empty if none has. */
+    String storagePolicy = "";
     /** Their bytes in a target, also as a protecting copy. */
     Optional<Packs.Share> share = Optional.empty();
     Optional<Replay.Stay> stay = Optional.empty();
@@ -100,6 +102,7 @@ public final class Cohort {
         bytes -= rest.bytes;
         parts -= rest.parts;
         rest.place = place;
+        rest.storagePolicy = storagePolicy;
         rest.share = share;
         rest.stay = stay;
         rest.copy = copy;

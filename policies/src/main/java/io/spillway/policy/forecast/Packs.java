@@ -226,13 +226,13 @@ final class Packs {
     }
 
     /** The cohort no longer points to this share, which becomes garbage. */
-    void drop(Cohort cohort, Share share) {
-        drop(share.pack(), stored(cohort));
+    void drop(Cohort cohort, Share share, Duration grace) {
+        drop(share.pack(), stored(cohort), grace);
     }
 
-    private void drop(Pack pack, double bytes) {
+    private void drop(Pack pack, double bytes, Duration grace) {
         pack.referenced -= bytes;
-        agenda.after(conditions.delay(Upkeep::garbageGrace),
+        agenda.after(grace,
                 () -> backups.whenForgotten(pack.bucket, agenda.now(), () -> {
                     pack.kept -= bytes;
                     if (!pack.shared) {
@@ -268,15 +268,23 @@ final class Packs {
             agenda.at(pack.due.get(), () -> rewrite(pack));
         }
         double alive = pack.referenced / pack.bytes;
-        if (alive < 0.5 && !pack.target.isArchive() && pack.target.tariff().filter(prices -> prices.rewritePays(
-                Math.round(pack.bytes / pack.count), alive, Duration.between(pack.stored, now),
-                Duration.between(now, pack.due.orElseThrow()), conditions.delay(Upkeep::garbageGrace))).isPresent()) {
+        boolean inGrace = pack.kept - pack.referenced > NOTHING * pack.bytes;
+        if (alive < 0.5 && !inGrace && pack.isNeeded() && !pack.target.isArchive()
+                && pack.target.tariff().filter(prices -> prices.rewritePays(
+                        Math.round(pack.bytes / pack.count), alive, Duration.between(pack.stored, now),
+                        Duration.between(now, pack.due.orElseThrow()), conditions.delay(Upkeep::garbageGrace)))
+                        .isPresent()) {
             rewrite(pack);
         }
     }
 
     private void rewrite(Pack old) {
         if (!old.isNeeded()) {
+            if (old.successor.isEmpty() && old.kept > NOTHING * old.bytes) {
+                // Its last versions are in their grace period. The engine reads it to find that none is alive.
+                log.add(source(old), Purpose.COMPACTION, agenda.now(),
+                        Traffic.reading(old.count, old.bytes).plus(Traffic.asking(0, old.count)));
+            }
             return;
         }
         Instant now = agenda.now();
@@ -292,6 +300,6 @@ final class Packs {
                 Traffic.uploading(pack.count, 0, pack.bytes).plus(Traffic.asking(0, pack.count)));
         log.store(old.target.name(), old.purpose, now, pack.bytes);
         backups.changed(old.bucket, pack.versions, 0);
-        drop(old, old.referenced);
+        drop(old, old.referenced, conditions.delay(Upkeep::garbageGrace));
     }
 }

@@ -89,7 +89,7 @@ public final class Replay {
         this.cohorts = new ArrayList<>(all.all());
         this.agenda = new Agenda(ticks.at(0), ticks.end());
         this.log = new TrafficLog(ticks.at(0), ticks.end());
-        this.backups = new Backups(agenda, log, all.buckets(), policy.protect().target());
+        this.backups = new Backups(agenda, log, all.buckets(), policy);
         this.packs = new Packs(agenda, log, backups, conditions, destinations);
         this.budget = new BudgetUse(policy.budget(), conditions.spent(), ticks.at(0));
         this.transfers = new Transfers(policy, conditions, ticks, agenda, log, packs, backups, observer,
@@ -167,6 +167,11 @@ public final class Replay {
         timeline.first(Kind.HIDES).filter(_ -> !cohort.hidden).or(() -> timeline.first(Kind.DELETES))
                 .filter(step -> step.tick() <= tick && cohort.stays <= tick).ifPresent(step -> expire(cohort, step));
         Optional<Rule> rule = ruleOf(cohort);
+        if (rule.isPresent() && rule.get().then() instanceof Action.Store(String wanted) && !cohort.deleted
+                && !wanted.equals(cohort.storagePolicy)) {
+            cohort.storagePolicy = wanted;
+            backups.changed(cohort.traits.bucket(), cohort.count, 0);
+        }
         Optional<String> target = rule.flatMap(deciding -> wanted(cohort, deciding));
         cohort.backlog = target.isPresent() ? cohort.backlog || tick == 0 : cohort.backlog && cohort.moving;
         if (target.isPresent()) {
@@ -232,12 +237,10 @@ public final class Replay {
             cohort.hidden = true;
         } else {
             cohort.deleted = true;
+            transfers.setAside(cohort);
             agenda.after(
                     Collections.max(List.of(conditions.delay(Conditions.Upkeep::undelete), policy.protect().history())),
-                    () -> {
-                        transfers.leave(cohort).run();
-                        backups.changed(cohort.traits.bucket(), cohort.count, 0);
-                    });
+                    () -> transfers.leave(cohort).run());
         }
     }
 }

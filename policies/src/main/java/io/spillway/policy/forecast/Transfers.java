@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,6 +32,8 @@ final class Transfers {
     private static final Duration TOGETHER = Duration.ofHours(6);
     /** The throughput of the last months tells how a backlog goes on. Whole months hold whole periods of a budget. */
     private static final int LAST_MONTHS = 6;
+    /** How long a protecting copy stays after its version has moved to another target. */
+    private static final Duration REPLACED_COPY = Duration.ofDays(30);
     private static final Duration NEVER = Duration.ofDays(1000 * 365);
 
     private final Policy policy;
@@ -49,6 +52,7 @@ final class Transfers {
     private final Map<Slot, Instant> arrivals = new HashMap<>();
     /** A pair that is in use gets health checks besides those of its targets. */
     private final Set<String> watched = new HashSet<>();
+    private final Map<Aside, List<Cohort>> aside = new HashMap<>();
     private Optional<Instant> finish = Optional.empty();
     private double sentLately;
 
@@ -59,6 +63,8 @@ final class Transfers {
     private record Route(Destination target, Way way) {}
 
     private record Slot(Route route, long number) {}
+
+    private record Aside(String bucket, Instant expired) {}
 
     /** Versions that may share packs. */
     private record Batch(Optional<Rule> rule, String bucket, String from, Instant planned) {}
@@ -148,8 +154,9 @@ final class Transfers {
     }
 
     private void arrive(Route route, Map<Batch, List<Cohort>> batches) {
-        if (route.way != Way.BACK) {
-            // The owner's marker is read once in a pass.
+        if (route.way != Way.BACK
+                && batches.values().stream().flatMap(List::stream).anyMatch(cohort -> !hasCopy(cohort, route.target))) {
+            // The owner's marker is read once in a pass that uploads.
             log.add(route.target.name(), Purpose.AUDITS, agenda.now(), Traffic.asking(0, 1));
         }
         String target = route.target.name();
@@ -183,7 +190,7 @@ final class Transfers {
         for (Packs.Load load : Packs.loads(sent, target,
                 cohort -> fromHere ? Packs.ageClass(cohort.created, batch.planned) : 0)) {
             double reads = fromHere ? 0 : packs.download(load) / load.packs();
-            load.cohorts.forEach(cohort -> committed.put(cohort, leave(cohort)));
+            load.cohorts.forEach(cohort -> committed.put(cohort, depart(cohort, route)));
             if (route.way != Way.BACK) {
                 packs.upload(load);
             }
@@ -199,6 +206,21 @@ final class Transfers {
                             .plus(sent.isEmpty() ? Duration.ZERO : conditions.delay(Conditions.Upkeep::releaseGrace)),
                     () -> release(route, batch, now, committed));
         }
+    }
+
+    /** Settles what a moving cohort has in a target, and returns what remains to do at its release. */
+    private Runnable depart(Cohort cohort, Route route) {
+        if (route.way == Way.BACK && policy.protect().target().equals(Optional.of(cohort.place))) {
+            // The remote bytes stay as the protecting copy, and whichever line paid for them goes on paying.
+            cohort.stay.filter(_ -> cohort.copy.isPresent()).ifPresent(stay -> stay.ends(cohort, agenda.now()));
+            cohort.copy = cohort.copy.or(() -> cohort.stay);
+            return () -> {};
+        }
+        if (cohort.place.equals(Cohort.HERE)) {
+            cohort.share.ifPresent(copy -> packs.drop(cohort, copy, conditions.delay(_ -> REPLACED_COPY)));
+            cohort.share = Optional.empty();
+        }
+        return leave(cohort);
     }
 
     /** A move out is committed only if the policy still says the same. One that frees capacity is always finished. */
@@ -237,10 +259,7 @@ final class Transfers {
         if (route.way == Way.COPY) {
             backups.recoveryPoint(batch.bucket, route.target.name());
         } else if (route.way == Way.OUT) {
-            backups.cover(batch.bucket, route.target.name(), at);
-            log.add(route.target.name(), Purpose.AUDITS, agenda.now(), Traffic.reading(committed.keySet().stream()
-                    .flatMap(cohort -> cohort.share.stream()).map(Packs.Share::pack).distinct()
-                    .mapToDouble(pack -> pack.count).sum(), 0));
+            verify(batch.bucket, route.target.name(), at, committed.keySet());
         }
         committed.forEach((cohort, former) -> {
             former.run();
@@ -258,6 +277,37 @@ final class Transfers {
         });
     }
 
+    /** What precedes a release: a backup with the commits, and a look at each pack. */
+    private void verify(String bucket, String target, Instant committed, Collection<Cohort> cohorts) {
+        backups.cover(bucket, target, committed);
+        log.add(target, Purpose.AUDITS, agenda.now(), Traffic.reading(cohorts.stream()
+                .flatMap(cohort -> cohort.share.stream()).map(Packs.Share::pack).distinct()
+                .mapToDouble(pack -> pack.count).sum(), 0));
+    }
+
+    /** An expired cohort joins the history when its undelete ends. A round of protection then frees its local bytes. */
+    void setAside(Cohort cohort) {
+        Duration local = Collections
+                .max(List.of(conditions.delay(Conditions.Upkeep::undelete), policy.protect().keepLocal()));
+        policy.protect().target().filter(_ -> policy.protect().history().compareTo(local) > 0)
+                .ifPresent(target -> aside.computeIfAbsent(new Aside(cohort.traits.bucket(), agenda.now()), batch -> {
+                    // After the round's own backup.
+                    agenda.after(local.plus(Backups.ROUND.multipliedBy(2)), () -> releaseHistory(batch, target));
+                    return new ArrayList<>();
+                }).add(cohort));
+    }
+
+    private void releaseHistory(Aside batch, String target) {
+        List<Cohort> local = Objects.requireNonNull(aside.remove(batch)).stream()
+                .filter(cohort -> cohort.place.equals(Cohort.HERE) && cohort.share.isPresent()).toList();
+        if (!local.isEmpty()) {
+            double versions = local.stream().mapToDouble(Cohort::count).sum();
+            backups.changed(batch.bucket, versions, 0);
+            verify(batch.bucket, target, agenda.now(), local);
+            backups.changed(batch.bucket, versions, 0);
+        }
+    }
+
     private void done(Cohort cohort) {
         cohort.moving = false;
         wake.accept(cohort);
@@ -271,7 +321,7 @@ final class Transfers {
         cohort.stay = Optional.empty();
         cohort.copy = Optional.empty();
         return () -> {
-            share.ifPresent(former -> packs.drop(cohort, former));
+            share.ifPresent(former -> packs.drop(cohort, former, conditions.delay(Conditions.Upkeep::garbageGrace)));
             stays.forEach(stay -> stay.ends(cohort, agenda.now()));
         };
     }

@@ -38,6 +38,11 @@ class PrognosisTest {
 
     /** Objects of 100 days in a versioned bucket, 1,024 GiB in all. */
     private static Bill bill(String body, int objects, Link link, Instant lockedUntil) {
+        return bill(body, objects, link, lockedUntil, Optional.empty());
+    }
+
+    private static Bill bill(String body, int objects, Link link, Instant lockedUntil,
+            Optional<Conditions.Upkeep> upkeep) {
         Policy policy = ((CheckResult.Accepted) new PolicyChecker().check(
                 "apiVersion: spillway/v1\npolicy: p\napplies: { containers: ['*'] }\n" + body, Set.of("cold")))
                 .policy();
@@ -46,7 +51,7 @@ class PrognosisTest {
                 Map.of(), Optional.empty(), Map.of(), 0, new Terms.Growth.None(), Optional.empty(),
                 RemoteLayout.single(Long.MAX_VALUE, 1), 0);
         var simulation = new Simulation(policy,
-                terms.under(new Conditions(Optional.empty(), Map.of(), _ -> link, Optional.empty())));
+                terms.under(new Conditions(Optional.empty(), Map.of(), _ -> link, upkeep)));
         Facts facts = Facts.of("default", "raw", "a").withSize(1024 * GIB / objects)
                 .withCreated(NOW.minus(Duration.ofDays(100))).withLockedUntil(lockedUntil);
         for (int i = 0; i < objects; i++) {
@@ -93,6 +98,19 @@ class PrognosisTest {
                 Map.of(limit, 90.0 * GIB), "capped");
 
         assertThat(finish(MOVE, 1024, capped)).isEqualTo("2026-01-12T00:00:00Z");
+    }
+
+    /** Each day has 288 health checks, 144 listings of six requests, and a backup of seven. */
+    @Test
+    void anIdleTargetHasUpkeepAndTheBillSaysWhy() {
+        Duration week = Duration.ofDays(7);
+        Duration month = Duration.ofDays(30);
+        Bill bill = bill(MOVE, 1, FAST, Instant.MIN,
+                Optional.of(new Conditions.Upkeep(Duration.ofHours(1), week, week, month,
+                        Duration.ofDays(1), Duration.ofMinutes(5), month, 100_000, 0, 0)));
+
+        assertThat(bill.total().requests()).isCloseTo(365L * (288 + 144 * 6 + 7), Offset.offset(100L));
+        assertThat(caveats(bill)).contains("even while all buckets are idle");
     }
 
     @Test

@@ -92,6 +92,15 @@ class ProtectionCostTest {
     }
 
     @Test
+    void aRecallKeepsTheCopyAndSavesNoStorage() {
+        Bill kept = bill("STANDARD", Optional.of("warm"), PROTECT + rule(1, "{ recall: {} }"));
+        Bill dropped = bill("STANDARD", Optional.of("warm"), rule(1, "{ recall: {} }"));
+
+        assertThat(kept.total().requests()).isEqualTo(dropped.total().requests());
+        assertThat(kept.total().firstYear().minus(dropped.total().firstYear()).amount()).isCloseTo(12 * 23, CENT);
+    }
+
+    @Test
     void aMinimumDurationOutlastsAShortHistory() {
         assertThat(bill("STANDARD_IA", Optional.empty(), PROTECT).protection().getLast())
                 .contains("0.0125 USD", "at least 30 days");

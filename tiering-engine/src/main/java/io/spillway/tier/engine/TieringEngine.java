@@ -94,7 +94,7 @@ public final class TieringEngine implements AutoCloseable {
                 new ReleaseWorkers(ports.targets(), parts.releaser(), parts.relief(), parts.backups(), parts.breaker(),
                         wake::release),
                 parts.resting(), parts.gate(), parts.evacuator(), parts.clients(), parts.breaker(),
-                settings.parallelMoves(), wake::release);
+                settings.parallelMoves(), tools.movers(), wake::release);
         this.engines = new GroupEngines(ports, parts, transitions, wake::release);
         var rows = ports.directory();
         this.protector = new Protector(new ProtectionPorts(rows.history(), rows.queue(), rows.candidates(),

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 
@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a bounded number of moves on each route, and never one intent twice. The scan blocks here until a slot is free,
- * but skips a target that hangs. Moves use platform threads, because file reads would block the carriers that serve
- * clients.
+ * but skips a target that hangs.
  */
 final class MoveWorkers {
     private static final Logger LOG = LoggerFactory.getLogger(MoveWorkers.class);
@@ -46,7 +45,7 @@ final class MoveWorkers {
     private final Semaphore drained = new Semaphore(0);
     private final Drive drive;
     private final Runnable wake;
-    private final ThreadFactory threads = Thread.ofPlatform().daemon().name("tiering-", 0).factory();
+    private final Executor movers;
 
     /** Moves objects that go the same way, and blocks meanwhile. */
     @FunctionalInterface
@@ -70,9 +69,10 @@ final class MoveWorkers {
      * @param most at one time on each way
      * @param wake called when there is a slot for what was passed over
      */
-    MoveWorkers(int most, ToIntFunction<List<Intent>> toFillLine, Drive drive, Runnable wake) {
+    MoveWorkers(int most, Executor movers, ToIntFunction<List<Intent>> toFillLine, Drive drive, Runnable wake) {
         this.toFillLine = toFillLine;
         this.most = most;
+        this.movers = movers;
         this.drive = drive;
         this.wake = wake;
     }
@@ -114,7 +114,7 @@ final class MoveWorkers {
         if (passedOver && others.isEmpty()) {
             others = OptionalLong.of(System.nanoTime());
         }
-        threads.newThread(() -> run(free, target)).start();
+        movers.execute(() -> run(free, target));
     }
 
     /** Whether nothing has moved for a while on some way, though drives are under way there. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -77,7 +78,7 @@ public final class TransitionScheduler {
     public TransitionScheduler(Transitions transitions, InstantSource time, Leadership turn, IntentJournal journal,
             MoveOut moves, Recaller recalls, RecallJobs jobs, ReleaseWorkers releases, PendingRestores restores,
             PolicyGate gate, Evacuator evacuator, ClientsFirst clients, TargetCircuitBreaker breaker, int parallelMoves,
-            Runnable wake) {
+            Executor movers, Runnable wake) {
         this.transitions = transitions;
         this.time = time;
         this.turn = turn;
@@ -91,7 +92,7 @@ public final class TransitionScheduler {
         this.evacuator = evacuator;
         this.clients = clients;
         this.breaker = breaker;
-        this.workers = new MoveWorkers(parallelMoves, moves::toFillLine, this::runBatch, wake);
+        this.workers = new MoveWorkers(parallelMoves, movers, moves::toFillLine, this::runBatch, wake);
         this.idle = newIdleContainers();
     }
 

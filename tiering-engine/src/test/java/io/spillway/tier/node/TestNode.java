@@ -124,6 +124,8 @@ public final class TestNode implements AutoCloseable {
     private final AtomicInteger reads = new AtomicInteger();
     private volatile boolean frozen;
     private volatile boolean clients;
+    private volatile boolean sequential;
+    private volatile SiteCopies sites = SiteCopies.NONE;
     private volatile Function<String, Optional<MovePrice>> prices = _ -> Optional.empty();
     private volatile int overhead = 1;
     private volatile PoolUse room = new PoolUse(1 << 30, 1 << 30);
@@ -277,7 +279,7 @@ public final class TestNode implements AutoCloseable {
                         new LocalPool(() -> room, Duration.ofHours(1), () -> overhead), () -> clients),
                 new All(List.of(target, other, Target.pair(target, other, pair), third,
                         Target.pair(other, third, otherPair)), emptied, alone),
-                new OnePolicy(), SiteCopies.NONE,
+                new OnePolicy(), (site, bucket, versions, read) -> sites.look(site, bucket, versions, read),
                 new TieringPorts.Node(CLUSTER, TestPorts.always(new Epoch(directory.drawTerm(), NODE)),
                         folder.resolve("scratch")),
                 view);
@@ -285,8 +287,15 @@ public final class TestNode implements AutoCloseable {
                 new MoveSettings(RELEASE_GRACE, LONGEST_UPLOAD, 5, setup.packs()),
                 new CollectSettings(LONGEST_UPLOAD, Duration.ofHours(1), Duration.ofDays(1), GARBAGE_GRACE),
                 setup.audit());
+        var usual = new TieringTools(clock, new SecureRandom(), setup.failpoints());
         this.engine = new TieringEngine(ports, settings,
-                new TieringTools(clock, new SecureRandom(), setup.failpoints()));
+                new TieringTools(clock, usual.random(), usual.failpoints(), batch -> {
+                    if (sequential) {
+                        batch.run();
+                    } else {
+                        usual.movers().execute(batch);
+                    }
+                }));
     }
 
     /** Opens the node in the folder, and makes it there first if it is not. */
@@ -397,6 +406,15 @@ public final class TestNode implements AutoCloseable {
     /** From now on the engine takes the store to be in use, and works in short steps. */
     public void haveClients() {
         clients = true;
+    }
+
+    /** From now on each move runs in the thread that starts it, so that requests have a fixed order. */
+    public void moveSequentially() {
+        sequential = true;
+    }
+
+    public void haveSites(SiteCopies others) {
+        sites = others;
     }
 
     /** From now on room in the targets costs something, and requests do not. */

@@ -1,7 +1,6 @@
 package io.spillway.tier.plan;
 
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -25,6 +24,7 @@ import io.spillway.cloud.api.TargetCapabilities;
 import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.memory.InMemoryCloudStore;
 import io.spillway.policy.forecast.Traffic;
+import io.spillway.tier.node.TestClock;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.target.BilledCalls;
 
@@ -34,7 +34,7 @@ final class InvoicingTarget extends ForwardingCloudStore {
     static final Prices STANDARD = new Prices("STANDARD", 0.023, 0.005, 0.0004, 0, 0, 0);
     static final Prices INFREQUENT = new Prices("STANDARD_IA", 0.0125, 0.01, 0.001, 0.01, 30, 128 << 10);
 
-    private final Clock clock;
+    private final TestClock clock;
     private final Prices packs;
     private final Map<CloudKey, Kept> objects = new ConcurrentHashMap<>();
     /** What requests for packs cost more than others. */
@@ -54,7 +54,7 @@ final class InvoicingTarget extends ForwardingCloudStore {
         }
     }
 
-    InvoicingTarget(Clock clock, Prices packs) {
+    InvoicingTarget(TestClock clock, Prices packs) {
         super(new InMemoryCloudStore(TargetCapabilities.Versions.NONE, Set.of(PutCondition.Kind.values()), clock));
         this.clock = clock;
         this.packs = packs;
@@ -101,6 +101,8 @@ final class InvoicingTarget extends ForwardingCloudStore {
     @Override
     public StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
+        // Backups are named after their millisecond.
+        clock.advance(Duration.ofMillis(1));
         surcharge.add((pricesOf(key).put - STANDARD.put) / 1000);
         objects.put(key, new Kept(pricesOf(key), source.length(), clock.instant(), Instant.MAX));
         return super.put(key, source, condition, journal);

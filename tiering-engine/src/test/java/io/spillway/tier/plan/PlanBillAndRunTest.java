@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -33,6 +33,7 @@ import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.bill.RemoteLayout;
@@ -64,12 +65,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Plans and prices a random policy over random buckets, and then lets the engine run it for three months. */
+/**
+ * Plans and prices a random policy over random buckets, and then lets the engine run it for three months. The clock moves only in
+ * steps, and moves run one at a time, so the counts do not depend on the machine's speed. As the estimate assumes, an operator
+ * releases the brake at once, and a required site has every copy.
+ */
 class PlanBillAndRunTest {
     private static final ZonedDateTime FROM = ZonedDateTime.parse("2030-11-19T02:00:00Z");
     private static final int MONTHS = 3;
     private static final Instant END = FROM.plusMonths(MONTHS).toInstant();
     private static final Duration DAY = Duration.ofDays(1);
+    /** Between writing and the first run, so that no age is exactly at a rule's limit. */
+    private static final Duration PAUSE = Duration.ofHours(5);
+    private static final Duration STEP = Duration.ofMillis(10);
     private static final int BACKUP_DAYS = 10;
     /** So few requests that listings come daily, and not every ten minutes. */
     private static final AuditSettings AUDITS = new AuditSettings(Duration.ofDays(30), 600, 1L << 30);
@@ -77,16 +85,16 @@ class PlanBillAndRunTest {
 
     @TempDir
     private Path folder;
-    private final TestClock clock = new TestClock();
-    /** The clock's time without what the test itself has taken. */
+    private final TestClock clock = new TestClock(FROM.toInstant().minus(RandomEstate.WRITING).minus(PAUSE));
+    /** The clock's time without the small steps. */
     private Instant now = FROM.toInstant();
     private List<InvoicingTarget> targets;
     private TestNode node;
     private Terms prices;
+    private boolean everBraked;
 
-    /** Known to fail: seed 2, whose protected buckets take 4.5 % more requests than estimated. */
     static LongStream seeds() {
-        long first = Long.getLong("spillway.seed", 3);
+        long first = Long.getLong("spillway.seed", 1);
         return LongStream.range(first,
                 first + Long.getLong("spillway.rounds.bill", Boolean.getBoolean("spillway.faults") ? 3 : 1));
     }
@@ -114,6 +122,7 @@ class PlanBillAndRunTest {
                 bill.rules().stream().filter(rule -> !rule.rule().equals(Bill.PROTECT) && rule.sum().bytes() > 0)
                         .collect(Collectors.toMap(Bill.RuleBill::rule, rule -> rule.sum().bytes(), Long::sum)))
                 .as("bytes by rule").isEqualTo(done);
+        softly.assertThat(everBraked).as("braked").isEqualTo(policy.policy().brake() < 100);
         TrafficLog log = bill.prognosis().traffic().orElseThrow();
         List<InvoicingTarget> used = targets.subList(0, log.targets().size());
         Traffic counted = used.stream().map(target -> target.counted(FROM.toInstant(), END)).reduce(Traffic.NONE,
@@ -140,8 +149,6 @@ class PlanBillAndRunTest {
     }
 
     private void open(RandomEstate estate, InvoicingTarget.Prices list) throws Exception {
-        Duration pause = Duration.ofHours(5);
-        clock.advance(Duration.between(clock.instant(), now.minus(RandomEstate.WRITING).minus(pause)));
         targets = List.of(new InvoicingTarget(clock, list), new InvoicingTarget(clock, list));
         var keys = new TestKeys();
         keys.turnOff();
@@ -158,8 +165,11 @@ class PlanBillAndRunTest {
         }, clock, Failpoints.NONE, UnaryOperator.identity())
                 .withPacks(new PackLimits(RandomEstate.PACK, 100, TestNode.DEAD))
                 .withAudit(AUDITS).withKeys(keys).withMetachunks(4 * RandomEstate.PACK));
+        node.moveSequentially();
+        node.haveSites((site, _, versions, _) -> new SiteCopies.Answer.Looked(site,
+                Collections.nCopies(versions.size(), SiteCopies.Copy.WHOLE), 0));
         estate.write(node);
-        clock.advance(pause);
+        clock.advance(PAUSE);
         Tariff tariff = tariff(list.storageClass());
         List<Tariff> others = List.of(tariff("STANDARD"));
         prices = new Terms(now, PairPrices.with(Map.of("cold", tariff, "deep", tariff)), Map.of(), Optional.empty(),
@@ -192,11 +202,11 @@ class PlanBillAndRunTest {
         Policy policy = version.policy();
         Map<String, Long> done = new TreeMap<>();
         Set<IntentId> arrived = new HashSet<>();
-        protect();
+        node.engine().protector().roundNow();
         for (int day = 0; now.isBefore(END); day++) {
             Instant morning = now;
             if (policy.run().next(now.minusSeconds(1)).equals(now)) {
-                run(version, done, softly);
+                run(version, /* released= */ false, done, softly);
             }
             node.room(POOL, POOL);
             if (day > 0 && day % BACKUP_DAYS == 0) {
@@ -208,10 +218,7 @@ class PlanBillAndRunTest {
                     Duration.between(morning, policy.window().opens(morning)).toSeconds() % DAY.toSeconds());
             for (Instant instant : new TreeSet<>(List.of(morning, opens, opens.plus(TestNode.RELEASE_GRACE)))) {
                 advanceTo(instant);
-                int _ = node.cluster().collector().run();
-                assertThat(node.settle(clock.instant())).isTrue();
-                node.engine().collect();
-                protect();
+                work();
                 for (Intent intent : intents()) {
                     if (intent.cause() instanceof Intent.Cause.ByRule cause
                             && !(intent.state() instanceof TransitionState.Planned)
@@ -220,52 +227,77 @@ class PlanBillAndRunTest {
                     }
                 }
             }
+            // Protection does not wait for a run to copy what a hold has let go.
+            advanceTo(morning.plus(DAY).minus(Duration.ofMinutes(5)));
+            node.engine().protector().roundNow();
             advanceTo(morning.plus(DAY));
         }
         return done;
     }
 
-    /** A round waits for its copies, which the engine's passes make. */
-    private void protect() throws Exception {
-        var round = new FutureTask<>(() -> {
+    /** Moves, collects and protects. A round of protection may plan releases, which the next round backs up. */
+    private void work() throws Exception {
+        for (int round = 0; round < 2; round++) {
+            clock.advance(STEP);
+            assertThat(node.settle(clock.instant())).isTrue();
+            node.engine().collect();
             node.engine().protector().roundNow();
-            return true;
-        });
-        Thread thread = Thread.ofPlatform().daemon().start(round);
-        while (!thread.join(Duration.ofMillis(200))) {
-            node.settle(clock.instant());
         }
-        assertThat(round.get()).isTrue();
     }
 
-    private void advanceTo(Instant instant) {
-        clock.advance(Duration.between(now, instant));
+    /** Collects local garbage at once, so that the node's own timer finds none later. */
+    private void advanceTo(Instant instant) throws Exception {
+        clock.advance(Duration.between(now, instant).plus(STEP));
         now = instant;
+        int _ = node.cluster().collector().run();
     }
 
-    /** Every run moves and deletes what a plan just before it names. */
-    private void run(PolicyVersion version, Map<String, Long> done, SoftAssertions softly) throws Exception {
-        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(), SiteCopies.NONE,
+    /** Every run moves, stores and deletes what a plan just before it names, and is braked where the plan says so. */
+    private void run(PolicyVersion version, boolean released, Map<String, Long> done, SoftAssertions softly)
+            throws Exception {
+        Instant begun = clock.instant();
+        clock.advance(STEP);
+        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(), node.engine().copies(),
                 Optional.of(version),
                 Optional.of(version), now, new NextRun(() -> terms(version, now.plus(DAY))));
         PolicyPlan.Found found = plan.find(_ -> {}, () -> true);
         List<String> named = dueNow(plan);
         Map<String, Candidate> before = objects();
         var report = node.engine().run(new RunRequest(version, now, RunRequest.Reach.CHANGED));
+        List<ContainerName> braked = new ArrayList<>();
+        for (ContainerEntry bucket : node.directory().candidates().containers(Optional.empty(), 10)) {
+            node.directory().expiry().expired(bucket.ref(), "", Optional.empty(), 500).stream()
+                    .filter(gone -> gone.bytes() > 0 && gone.at().isAfter(begun))
+                    .forEach(gone -> done.merge(gone.rule(), gone.bytes(), Long::sum));
+            node.directory().expiry().allow(bucket.ref(), Duration.ofHours(1)).forEach(_ -> braked.add(bucket.name()));
+        }
+        if (!braked.isEmpty()) {
+            everBraked = true;
+            assertThat(released).as("braked again after the release").isFalse();
+            run(version, /* released= */ true, done, softly);
+        }
         Map<String, Candidate> after = objects();
 
         softly.assertThat(before.keySet().stream()
-                .filter(key -> !after.containsKey(key) || (after.get(key).intended() && !before.get(key).intended())))
+                .filter(key -> !after.containsKey(key) || (after.get(key).intended() && !before.get(key).intended())
+                        || !after.get(key).storagePolicy().equals(before.get(key).storagePolicy())))
                 .as("objects of the run at %s", now).containsExactlyInAnyOrderElementsOf(named);
+        if (!released) {
+            softly.assertThat(found.braked().stream().map(PolicyPlan.Braked::bucket)).as("braked at %s", now)
+                    .containsExactlyInAnyOrderElementsOf(braked);
+        }
         for (var rule : report.rules()) {
-            softly.assertThat(rule.planned()).as("rule %s at %s", rule.rule(), now)
-                    .isEqualTo(found.rules().get(rule.rule()).now().objects());
+            // Where the brake stops bytes, a plan only estimates how many objects pass.
+            if (braked.isEmpty() || !expires(version, rule.rule())) {
+                softly.assertThat(rule.planned()).as("rule %s at %s", rule.rule(), now)
+                        .isEqualTo(found.rules().get(rule.rule()).now().objects());
+            }
         }
-        for (ContainerEntry bucket : node.directory().candidates().containers(Optional.empty(), 10)) {
-            node.directory().expiry().expired(bucket.ref(), "", Optional.empty(), 500).stream()
-                    .filter(gone -> gone.bytes() > 0 && gone.at().isAfter(now))
-                    .forEach(gone -> done.merge(gone.rule(), gone.bytes(), Long::sum));
-        }
+    }
+
+    private static boolean expires(PolicyVersion version, String name) {
+        return version.policy().rules().stream()
+                .anyMatch(rule -> rule.name().equals(name) && rule.then() instanceof Action.Expire);
     }
 
     private List<String> dueNow(PolicyPlan plan) throws ObjectStoreException {

@@ -32,12 +32,16 @@ final class RandomEstate {
     static final Duration WRITING = Duration.ofDays(60);
     private static final int WAVES = 5;
     private static final int PER_WAVE = 24;
+    private static final int SCRATCH = 32;
     private static final ContainerName RECORDS = new ContainerName("raw-records");
 
     private final RandomGenerator random;
+    /** A second stream, so that adding a feature leaves the rest of a seed as it is. */
+    private final RandomGenerator extras;
 
     RandomEstate(long seed) {
         this.random = new SplittableRandom(seed);
+        this.extras = new SplittableRandom(seed).split();
     }
 
     void write(TestNode node) throws Exception {
@@ -55,9 +59,15 @@ final class RandomEstate {
             read(node);
             node.clock().advance(WRITING.dividedBy(WAVES));
         }
+        // So many expire together that any brake holds them.
+        for (int i = 0; i < SCRATCH; i++) {
+            node.clock().advance(Duration.ofMillis(1));
+            ObjectStat _ = node.put("scratch/" + i, new byte[1]);
+        }
     }
 
     private void put(TestNode node, ContainerName bucket, String key) throws Exception {
+        node.clock().advance(Duration.ofMillis(1));
         Instant now = node.clock().instant();
         byte[] bytes = new byte[switch (random.nextInt(20)) {
             case 0 -> 0;
@@ -95,10 +105,11 @@ final class RandomEstate {
     String policy() {
         String files = "object.key.startsWith(\"files/\") && ";
         return Stream
-                .of("apiVersion: spillway/v1", "policy: archive", "applies: { containers: ['raw-*'] }", "brake: 100%",
+                .of("apiVersion: spillway/v1", "policy: archive", "applies: { containers: ['raw-*'] }",
+                        extra("brake: 100%", "brake: 25%", "brake: 2%", ""),
                         pick("run: { at: '02:00' }", "run: { at: '02:00', days: mon-fri }",
                                 "zone: Asia/Tokyo\nrun: { at: '11:00' }"),
-                        maybe("window: { days: " + pick("mon-fri", "sat-sun") + ", from: '20:00', to: '23:00' }"),
+                        maybe("window: { days: " + pick("mon-fri", "sat-sun") + ", from: '18:00', to: '23:00' }"),
                         maybe("budget: { "
                                 + pick("month: 12 MiB", "day: 4 MiB", "day: 6 MiB, month: 20 MiB", "month: 0.0004 USD")
                                 + " }"),
@@ -116,7 +127,8 @@ final class RandomEstate {
                                 files + kind() + " && "
                                         + pick("object.age > " + days(4, 8), "object.fileAge > years(2)",
                                                 "now >= endOfYear(object.mtime) + years(1)"),
-                                "expire: {}"),
+                                extra("expire: {}", "expire: { requires: { site: paris } }")),
+                        rule("scratch", "object.key.startsWith(\"scratch/\") && object.age > days(5)", "expire: {}"),
                         maybe(rule("versions", pick("object.noncurrentAge > " + days(1, 4), "object.versions > 2"),
                                 "expire: {}")),
                         maybe(rule("former", "!object.isCurrent && !object.isDeleteMarker",
@@ -125,6 +137,10 @@ final class RandomEstate {
                                 pick("object.reads(days(20)) >= 2",
                                         "object.extension == \"pdf\" && object.age > " + days(6, 9)),
                                 "recall: {}")),
+                        extra(rule("disks",
+                                "object.extension == \"mov\" && object.age > days(24) && object.age < days(48)",
+                                "store: double"),
+                                rule("disks", "object.size < 100*KiB", "store: double"), ""),
                         maybe(rule("projects", "object.key.startsWith(\"projects/\") && "
                                 + pick("folder(2).idle > " + days(1, 4), "folder(2).age > " + days(2, 5),
                                         "folder(2).size > 2*MiB"),
@@ -154,6 +170,10 @@ final class RandomEstate {
 
     private String maybe(String text) {
         return pick(text, "");
+    }
+
+    private String extra(String... texts) {
+        return texts[extras.nextInt(texts.length)];
     }
 
     private String pick(String... texts) {

@@ -61,7 +61,7 @@ class MoveWorkersTest {
         Queue<String> arrived = new ConcurrentLinkedQueue<>();
         var near = new Semaphore(0);
         var woken = new Semaphore(0);
-        var drives = new MoveWorkers(2, _ -> 0, (load, _) -> {
+        var drives = new MoveWorkers(2, Thread.ofPlatform().daemon()::start, _ -> 0, (load, _) -> {
             String target = target(load.getFirst());
             if (target.equals("away")) {
                 try {
@@ -95,7 +95,7 @@ class MoveWorkersTest {
     void aMoveThatEndsDuringAWalkIsStartedAgainOnlyByTheNextWalk() throws Exception {
         var mayEnd = new Semaphore(0);
         var driven = new AtomicLong();
-        var drives = new MoveWorkers(2, _ -> 0, (_, _) -> {
+        var drives = new MoveWorkers(2, Thread.ofPlatform().daemon()::start, _ -> 0, (_, _) -> {
             driven.incrementAndGet();
             mayEnd.acquireUninterruptibly();
             return new Progress.Waiting("later");
