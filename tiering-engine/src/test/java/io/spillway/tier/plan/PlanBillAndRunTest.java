@@ -93,6 +93,7 @@ class PlanBillAndRunTest {
     private Terms prices;
     private boolean everBraked;
 
+    /** Known to fail: seed 9. It sends 7 % more bytes than estimated, and its timeline moves fewer. */
     static LongStream seeds() {
         long first = Long.getLong("spillway.seed", 1);
         return LongStream.range(first,
