@@ -46,11 +46,12 @@
 @if(promise != null)
 <section>
 <h2>Promised and actual</h2>
-<table>
-<thead><tr><th scope="col">Since it was applied</th><th scope="col" class="n">Promised by ${Words.when(promise.until())}</th><th scope="col" class="n">Actual</th><th scope="col" class="n">Promised in 12 months</th></tr></thead>
+<p class="muted">The promise is counted up to ${Words.when(promise.until())}.</p>
+<table class="stack">
+<thead><tr><th scope="col">Since it was applied</th><th scope="col" class="n">Promised</th><th scope="col" class="n">Actual</th><th scope="col" class="n">Promised in 12 months</th></tr></thead>
 <tbody>
 @for(var row : promise.rows())
-<tr><td>${row.name()}</td><td class="n">${row.promised()}</td><td class="n">${row.actual()}</td><td class="n">${row.year()}</td></tr>
+<tr><td>${row.name()}</td><td class="n" data-name="Promised">${row.promised()}</td><td class="n" data-name="Actual">${row.actual()}</td><td class="n" data-name="In 12 months">${row.year()}</td></tr>
 @endfor
 </tbody>
 </table>
