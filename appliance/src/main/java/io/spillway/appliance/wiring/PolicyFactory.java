@@ -106,7 +106,7 @@ final class PolicyFactory {
                 .add("policy promises",
                         new Promises(directory.texts(), directory.levels(), identity.node(), directory::leads, policies,
                                 prices,
-                                new Promises.Meters(moves::byPolicy, targets::billed, target -> statistics.latest()
+                                new Promises.Meters(moves::byPolicy, targets::billed, target -> statistics.forPlans()
                                         .map(count -> count.of(target)).map(in -> in.bytes() + in.deadBytes())),
                                 clock));
     }

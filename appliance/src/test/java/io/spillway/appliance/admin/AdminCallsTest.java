@@ -18,7 +18,9 @@ import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.web.router.Router;
 import io.micronaut.web.router.UriRouteMatch;
+import io.spillway.admin.AdminClient;
 import io.spillway.admin.Call;
+import io.spillway.admin.PlanAnswer;
 import io.spillway.admin.call.TargetCalls;
 import io.spillway.appliance.configuration.Configuration;
 import org.junit.jupiter.api.Test;
@@ -37,11 +39,16 @@ class AdminCallsTest {
                 .flatMap(type -> Stream.of(type.reflect().getDeclaredMethods()))
                 .filter(method -> Modifier.isPublic(method.getModifiers())).toList();
         assertThat(factories).hasSizeGreaterThan(100);
+        PlanAnswer plan = AdminClient.read(
+                """
+                        {"plan": "p", "rules": [{"rule": "r", "action": "retain in compliance mode", "now": {"objects": 1}}]}""",
+                PlanAnswer.class);
         Configuration configuration = new Configuration.Builder().build();
         try (ApplicationContext context = AdminServer.context(configuration.admin()).start()) {
             for (Method factory : factories) {
                 check(context.getBean(Router.class), (Call<?>) factory.invoke(null,
-                        Stream.of(factory.getParameterTypes()).map(SAMPLES::get).toArray()));
+                        Stream.of(factory.getParameterTypes())
+                                .map(type -> type == PlanAnswer.class ? plan : SAMPLES.get(type)).toArray()));
             }
         }
     }

@@ -131,9 +131,12 @@ class AuditTest {
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
         // Whoever opens one end of a pipe waits for the other end.
         CountDownLatch drain = new CountDownLatch(1);
+        CountDownLatch writing = new CountDownLatch(1);
         // A virtual thread would block its carrier while it reads, and a machine with one core has no other.
         Thread reader = Thread.ofPlatform().daemon().start(() -> {
             try (InputStream lines = new FileInputStream(pipe.toFile())) {
+                int _ = lines.read();
+                writing.countDown();
                 drain.await();
                 lines.transferTo(OutputStream.nullOutputStream());
             } catch (IOException | InterruptedException e) {
@@ -141,6 +144,9 @@ class AuditTest {
             }
         });
         try (Logs _ = logs()) {
+            // More than the pipe holds. A writer that was only behind would make room again after the first refusal.
+            LoggerFactory.getLogger("spillway.audit").info("x".repeat(2 << 20));
+            writing.await();
             long patience = System.nanoTime() + Duration.ofMinutes(2).toNanos();
             int status = 0;
             while (status != 503 && System.nanoTime() < patience) {

@@ -140,7 +140,7 @@ class ClientCommandTest {
                 .startsWith("{\"placement\":{\"bucket\":\"photos\"")
                 .contains(
                         "\"history\":{\"last\":null,\"proof\":null,\"stays\":null,\"outlook\":null,\"lifecycle\":null,\"reading\":null,"
-                                + "\"deleted\":null,\"expired\":[],\"keeper\":null}}");
+                                + "\"deleted\":null,\"expired\":[],\"keeper\":null,\"capacity\":null}}");
     }
 
     /** The view of this test has one object, so that this one is gone for it; the tier knows who has deleted it. */

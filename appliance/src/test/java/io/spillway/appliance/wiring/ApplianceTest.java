@@ -40,7 +40,7 @@ class ApplianceTest {
                     "site replication",
                     "imports and exports", "alerts", "webhooks", "rollbacks", "evacuations", "backup scheduler",
                     "insights", "cost estimates",
-                    "policy plans",
+                    "policy plans", "policy promises",
                     "policy scheduler", "mount monitor", "service alarms", "tiering engine", "move counters", "targets",
                     "target budgets",
                     "usage counter", "object store", "cluster port", "Vault client", "logs", "data directory",

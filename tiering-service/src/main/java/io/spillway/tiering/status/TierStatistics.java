@@ -77,6 +77,8 @@ public final class TierStatistics {
     private final Lost lost;
     private final Clock clock;
     private @Nullable Count latest;
+    /** Moves follow a plan, so its count does not pass for fresh in the status. */
+    private boolean countedForPlan;
     private @Nullable CompletableFuture<Void> running;
 
     /**
@@ -149,7 +151,7 @@ public final class TierStatistics {
 
     /** What each target and pair holds by the newest count. */
     public Map<String, Terms.Stored> stored() {
-        return latest().stream().flatMap(count -> count.targets().entrySet().stream())
+        return forPlans().stream().flatMap(count -> count.targets().entrySet().stream())
                 .filter(in -> !in.getKey().equals(MeteredTransitions.HERE))
                 .collect(Collectors.toMap(Map.Entry::getKey,
                         in -> new Terms.Stored(in.getValue().objects(), in.getValue().bytes())));
@@ -157,7 +159,16 @@ public final class TierStatistics {
 
     /** The newest count; empty while the first one takes long. */
     public Optional<Count> latest() {
-        CompletableFuture<Void> counting = begin();
+        return latest(/* forPlan= */ false);
+    }
+
+    /** As {@link #latest}, for plans and their promises. */
+    public Optional<Count> forPlans() {
+        return latest(/* forPlan= */ true);
+    }
+
+    private Optional<Count> latest(boolean forPlan) {
+        CompletableFuture<Void> counting = begin(forPlan);
         try {
             counting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException _) {
@@ -178,7 +189,8 @@ public final class TierStatistics {
     public Count recent(Optional<Count> previous) throws ObjectStoreException, InterruptedException {
         Optional<Count> known;
         synchronized (this) {
-            known = Stream.concat(previous.stream(), Stream.ofNullable(latest)).max(Comparator.comparing(Count::at));
+            known = Stream.concat(previous.stream(), Stream.ofNullable(latest).filter(_ -> !countedForPlan))
+                    .max(Comparator.comparing(Count::at));
         }
         return known.filter(count -> Duration.between(count.at(), clock.instant()).abs()
                 .compareTo(count.took().multipliedBy(SAMPLING_REST).plusMinutes(1)) < 0).isPresent()
@@ -186,11 +198,11 @@ public final class TierStatistics {
                         : count();
     }
 
-    private synchronized CompletableFuture<Void> begin() {
+    private synchronized CompletableFuture<Void> begin(boolean forPlan) {
         if (running != null && !running.isDone()) {
             return running;
         }
-        if (latest != null) {
+        if (latest != null && (forPlan || !countedForPlan)) {
             Duration rest = latest.took().multipliedBy(REST);
             Duration age = Duration.between(latest.at(), clock.instant());
             if (age.compareTo(rest.compareTo(FRESH) > 0 ? rest : FRESH) < 0) {
@@ -199,6 +211,7 @@ public final class TierStatistics {
         }
         CompletableFuture<Void> begun = new CompletableFuture<>();
         running = begun;
+        countedForPlan = forPlan;
         Thread.ofPlatform().daemon().name("tier-census").start(() -> {
             try {
                 Count count = count();
