@@ -19,6 +19,7 @@ import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.wiring.Appliance;
 import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.account.CredentialsFile;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Authoriser;
@@ -30,9 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -58,6 +57,11 @@ class ReadOnlyRestoreTest extends DisasterScenario {
 
     private static AwsCredentialsProvider signedBy(String id, String secret) {
         return StaticCredentialsProvider.create(AwsBasicCredentials.create(id, secret));
+    }
+
+    private static AwsCredentialsProvider rootOf(Appliance appliance) throws Exception {
+        Map<String, String> key = CredentialsFile.read(appliance.data().resolve("credentials"));
+        return signedBy(key.get("aws_access_key_id"), key.get("aws_secret_access_key"));
     }
 
     private Map<Path, String> target() throws Exception {
@@ -98,9 +102,7 @@ class ReadOnlyRestoreTest extends DisasterScenario {
         serve().close();
         Files.createDirectory(folder.resolve("export"));
         try (Appliance view = serve();
-                S3Client root = s3(view, ProfileCredentialsProvider.builder().profileFile(ProfileFile.builder()
-                        .content(view.data().resolve("credentials")).type(ProfileFile.Type.CREDENTIALS).build())
-                        .profileName("default").build());
+                S3Client root = s3(view, rootOf(view));
                 S3Client former = s3(view, signedBy(key.id(), key.secret().reveal()))) {
             assertThat(root.getObjectAsBytes(get -> get.bucket("docs").key("overwritten")).asByteArray())
                     .isEqualTo(content("overwritten"));
