@@ -149,6 +149,11 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
                         : leaf.asksFor(ElapsedFact.IDLE) ? Folder.Figure.USED : Folder.Figure.WRITTEN);
     }
 
+    public boolean mayAskForReads() {
+        return asksForDerivedFacts()
+                || rules.stream().anyMatch(rule -> rule.pressure() != null || rule.when().asksFor(ElapsedFact.IDLE));
+    }
+
     public boolean retains() {
         return rules.stream().anyMatch(Rule::retains);
     }

@@ -333,7 +333,10 @@ public final class PolicyScheduler implements AutoCloseable {
 
     private void run(PolicyRunRecord entered) {
         try {
-            storeReads.run();
+            // Any policy, since lifecycles and capacity policies borrow the holds of others.
+            if (policies.inForce().stream().map(PolicyVersion::policy).anyMatch(Policy::mayAskForReads)) {
+                storeReads.run();
+            }
             if (entered.policy().equals(BucketLifecycles.NAME)) {
                 runLifecycles(entered);
                 return;
