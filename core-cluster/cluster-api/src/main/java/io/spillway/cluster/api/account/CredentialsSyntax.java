@@ -1,5 +1,6 @@
 package io.spillway.cluster.api.account;
 
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 final class CredentialsSyntax {
     private static final Pattern SECTION = Pattern.compile("\\[\\s*(?:profile\\s+)?([^\\]]*).*");
     private static final Pattern LINE = Pattern
-            .compile("(?i)(?:(?:export|set)\\s+|\\$env:)?(\\w[\\w .-]*+)\\s*[=:](.*)");
+            .compile("(?i)(?:(?:export|set|declare -x)\\s+|\\$env:)?(\\w[\\w .-]*+)\\s*[=:](.*)");
     private static final Pattern QUOTED = Pattern
             .compile("(?:\"([^\"]*)\"|'([^']*)'|\u201c([^\u201d]*)\u201d)\\s*(?:[#;].*)?");
     private static final Pattern CELL = Pattern.compile("\\G\\s*+(?:\"((?:[^\"]|\"\")*+)\"|([^,;]*+))[,;]");
@@ -44,11 +45,13 @@ final class CredentialsSyntax {
 
     static List<Profile> profiles(String content, String subject) throws CredentialsException {
         String text = content.replace("\ufeff", "").replace('\u00a0', ' ').strip();
-        List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-        if (text.matches("(?s)(\\[\\s*)?\\{.*")) {
+        List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
+        if (String.join("", lines).matches("(?s)(\\[\\s*)?\\{.*")) {
             return json(text, subject);
         }
-        return !lines.isEmpty() && CSV_HEAD.matcher(lines.getFirst()).matches() ? csv(lines) : ini(lines);
+        // A spreadsheet saves UTF-16 with tabs between the cells.
+        List<String> rows = lines.isEmpty() || lines.getFirst().matches(".*[,;].*") ? lines : lines.stream().map(line -> line.replace('\t', ',')).toList();
+        return !rows.isEmpty() && CSV_HEAD.matcher(rows.getFirst()).matches() ? csv(rows) : ini(lines);
     }
 
     /** Also the lines of a shell script, and those that a console shows as NAME: VALUE. */
@@ -57,7 +60,7 @@ final class CredentialsSyntax {
         List<Profile> profiles = new ArrayList<>(List.of(new Profile("", remedy)));
         for (String line : lines) {
             Matcher section = SECTION.matcher(line);
-            Matcher field = LINE.matcher(line);
+            Matcher field = LINE.matcher(line.replaceFirst("(?i)^set\\s+\"(.*)\"$", "$1"));
             if (section.matches()) {
                 profiles.add(new Profile(section.group(1).strip(), remedy));
             } else if (field.matches()) {
@@ -106,7 +109,7 @@ final class CredentialsSyntax {
     private static List<Profile> json(String text, String subject) throws CredentialsException {
         List<Profile> profiles = new ArrayList<>();
         Deque<Profile> open = new ArrayDeque<>();
-        try (JsonParser json = JsonFactory.builder()
+        try (JsonParser json = JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_YAML_COMMENTS)
                 .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build()).build()
                 .createParser(text)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {

@@ -31,6 +31,12 @@ class CredentialsFileTest {
             "$Env:AWS_ACCESS_KEY_ID=\"ID\"\r\n$Env:AWS_SECRET_ACCESS_KEY=\"hu#sh/+=\"",
             "Access key ID,Secret access key\r\nID,hu#sh/+=\r\n",
             "User name,Password,Access key ID,Secret access key,Console login link\nkim,\"a,\"\"b\",ID,hu#sh/+=,https://x",
+            "Access key ID\tSecret access key\r\nID\thu#sh/+=",
+            "# from May\nAccess key ID,Secret access key\n# old,older\nID,hu#sh/+=",
+            "# from May\n{\"accessKey\":\"ID\", // mine\n\"secretKey\":\"hu#sh/+=\"}",
+            "set \"AWS_ACCESS_KEY_ID=ID\"\nset \"AWS_SECRET_ACCESS_KEY=hu#sh/+=\"",
+            "declare -x AWS_ACCESS_KEY_ID=\"ID\"\ndeclare -x AWS_SECRET_ACCESS_KEY=\"hu#sh/+=\"",
+            "ACCESS_TOKEN=of-another-service\nAWS_ACCESS_KEY_ID=ID\nAWS_SECRET_ACCESS_KEY=hu#sh/+=",
             "AWSAccessKeyId=ID\nAWSSecretKey=hu#sh/+=", "Key name: test\nKey ID: ID\nSecret key: hu#sh/+=",
             "{\"accessKey\":\"ID\",\"secretKey\":\"hu#sh\\/+=\",\"api\":\"s3v4\"}",
             "{\"AccessKey\": {\"AccessKeyId\": \"ID\", \"SecretAccessKey\": \"hu#sh/+=\"}}",
@@ -55,6 +61,12 @@ class CredentialsFileTest {
     void anErrorUsesTheNamesOfTheFilesMaker(String lines, String message) {
         assertThatThrownBy(() -> CredentialsFile.parse(lines.replace('~', '\n'))).hasMessageContaining(message)
                 .hasMessageNotContaining("hush");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"endpoint_url, service", "AWS_ENDPOINT_URL, service", "AWS_ENDPOINT_URL_S3, service", "access_token, aws_session_token"})
+    void theServiceAndTheTokenOfAKeyAreRead(String field, String name) throws Exception {
+        assertThat(CredentialsFile.parse("access_key=a\nsecret_key=b\n" + field + "=c")).containsEntry(name, "c");
     }
 
     @Test
