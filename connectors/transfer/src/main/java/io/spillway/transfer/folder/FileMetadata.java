@@ -78,7 +78,8 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
         all.putAll(metadata);
         return new FileMetadata(
                 parse(all, "file-permissions", text -> Integer.parseUnsignedInt(text, 8))
-                        .or(() -> mode(all, 8, folder)).or(() -> mode(all, 10, folder)),
+                        .or(() -> folder ? s3fsFolderMode(all) : Optional.empty())
+.or(() -> mode(all, 8, folder)).or(() -> mode(all, 10, folder)),
                 id(all, "file-owner", "uid"), id(all, "file-group", "gid"), time(all, "mtime"), time(all, "atime"));
     }
 
@@ -88,6 +89,15 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
                 .filter(mode -> TYPES.contains(mode & ~07777)
                         && ((mode & FileStatus.TYPE) == FileStatus.FOLDER) == folder
                         || base == 8 && (mode & ~07777) == 0);
+    }
+
+    /**
+     * The mkdir of s3fs stores decimal permissions without a type, such as 493. They are told from octal ones by the owner's rwx,
+     * except for 500, which is likelier r-x------.
+     */
+    private static Optional<Integer> s3fsFolderMode(Map<String, String> all) {
+        return parse(all, "mode", Integer::parseUnsignedInt).filter(mode -> (mode & ~07077) == 0700
+                && !all.getOrDefault("mode", "").matches("0.*|[1-7]?500|[1-7]?7[0-7]{2}|[1-7]55[05]"));
     }
 
     private static Optional<Integer> id(Map<String, String> all, String name, String other) {
