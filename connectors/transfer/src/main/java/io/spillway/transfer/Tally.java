@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+
 
 /** The results of one item, or the sums of one phase. Not thread-safe. */
 public final class Tally {
@@ -80,10 +80,12 @@ public final class Tally {
         findings.add(new Finding(kind, name, detail));
     }
 
-    /** Forgets the findings of these kinds. */
-    public void drop(Predicate<Finding.Kind> kinds) {
-        found.keySet().removeIf(kinds);
-        findings.removeIf(finding -> kinds.test(finding.kind()));
+    /** Format 24 has no caveats. A copy without its versions, locks or tags is no match, so that one becomes a problem. */
+    public void reduceToFormat24() {
+        findings.stream().filter(one -> one.kind() == Finding.Kind.WITHHELD && !one.detail().startsWith("ACL")).toList()
+                .forEach(one -> report(Finding.Kind.UNREADABLE, one.name(), "only this part: " + one.detail()));
+        found.keySet().removeIf(Finding.Kind::needsLevel25);
+        findings.removeIf(finding -> finding.kind().needsLevel25());
     }
 
     /** Adds the other's numbers, but not its list of findings. */

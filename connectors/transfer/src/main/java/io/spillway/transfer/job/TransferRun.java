@@ -171,13 +171,7 @@ final class TransferRun {
 
         void add(OrderedPool.Result result) {
             if (!transfers.hasLevel25()) {
-                // Format 24 has no caveats, and a copy without versions, locks or tags is no match.
-                result.tally().findings().stream()
-                        .filter(found -> found.kind() == Finding.Kind.WITHHELD && !found.detail().startsWith("ACL"))
-                        .toList()
-                        .forEach(found -> result.tally().report(Finding.Kind.UNREADABLE, found.name(),
-                                "only this part: " + found.detail()));
-                result.tally().drop(Finding.Kind::needsLevel25);
+                result.tally().reduceToFormat24();
             }
             Map<Finding.Kind, Long> before = result.tally().findings().isEmpty()
                     ? Map.of()
