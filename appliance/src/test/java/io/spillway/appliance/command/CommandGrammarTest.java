@@ -63,6 +63,12 @@ class CommandGrammarTest {
         assertThat(help).containsSubsequence("\n Data\n", "  bucket ", "\n Machines\n", "  volume ");
     }
 
+    @ParameterizedTest
+    @CsvSource({"y, is not a whole number", "1.5, is not a whole number", "99999999999999999999, is out of range"})
+    void aWrongNumberIsRefusedInPlainWords(String value, String message) {
+        assertThat(CommandRun.of("policy", "rollback", "p", "--to", value).err()).contains("--to", value, message);
+    }
+
     @Test
     void anArgumentThatLooksLikeAnOldCommandStays() {
         assertThat(OldSpellings.toCurrent(List.of("import", "restore", "usage"))).containsExactly("bucket", "import",
