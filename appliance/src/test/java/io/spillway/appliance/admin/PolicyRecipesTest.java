@@ -120,7 +120,9 @@ class PolicyRecipesTest {
         assertThat(apply(rules)).containsExactly(0L, 4L);
         assertThat(run()).containsExactly(0L, 4L);
         awaitTiered("hot", "parts", "scanned", "stray");
+        pass(2);
         read("client", "hot", 0, 0);
+        assertThat(explain("hot")).contains("nextAt=" + clock.instant());
         read("client", "stray", 0);
         read("client", "parts", 10);
         read("client", "parts", 0, 20);
@@ -221,6 +223,27 @@ class PolicyRecipesTest {
         softly.assertThat(run()).containsExactly(0L, 2L);
         pass(3 * 366);
         softly.assertThat(run()).as("governance follows").containsExactly(2L, 0L);
+        softly.assertAll();
+    }
+
+    @Test
+    void theCapacityPolicyIsExplainedAndInTheOutlook() throws Exception {
+        put("a", "b");
+        pass(2);
+        tier.applyByPlan("""
+                apiVersion: spillway/v1
+                policy: room
+                applies: { account: "*", containers: ["*"] }
+                rules: [{ name: full, when: pool.free < 900*TiB, until: pool.free > 901*TiB, then: { tier: cold } }]
+                """);
+        BillAnswer outlook = operator.call(PolicyCalls.outlook());
+        while (outlook.state().equals("running")) {
+            outlook = operator.call(PolicyCalls.outlook());
+        }
+        SoftAssertions softly = new SoftAssertions();
+        softly.assertThat(outlook.weeks()).extracting(week -> week.policy() + " " + week.objects()).containsExactly("room 2");
+        softly.assertThat(outlook.objects()).as("no bucket counts twice").isEqualTo(2);
+        softly.assertThat(explain("a")).contains("true     eligible").doesNotContain("unknown", "true     true");
         softly.assertAll();
     }
 

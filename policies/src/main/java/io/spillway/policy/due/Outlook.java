@@ -1,5 +1,7 @@
 package io.spillway.policy.due;
 
+import io.spillway.policy.predicate.Predicate.NowIs;
+import io.spillway.policy.predicate.Predicate.Leaf;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,6 +81,24 @@ public final class Outlook {
         return reigns.stream().flatMap(
                 reign -> reign.when().spans().stream().map(span -> new Term(span.from(), span.until(), reign.rule())))
                 .sorted(Comparator.comparing(Term::from)).toList();
+    }
+
+    /** An outlook takes all reads as given at every instant, but a recall that they cause is due only since the latest. */
+    public Due sinceUse(Due due, Instant now) {
+        if (!(due.then() instanceof Action.Recall)) {
+            return due;
+        }
+        return reigns.stream().map(Reign::rule).filter(rule -> rule.name().equals(due.rule()))
+                .flatMap(rule -> rule.when().leaves()).flatMap(leaf -> lastUse(leaf).stream())
+                .filter(use -> use.isAfter(due.at()) && !use.isAfter(now)).max(Comparator.naturalOrder())
+                .map(use -> new Due(use, due.rule(), due.then())).orElse(due);
+    }
+
+    private Optional<Instant> lastUse(Leaf leaf) {
+        if (leaf instanceof NowIs dated) {
+            return dated.date().start(facts);
+        }
+        return leaf.asksFor(Facts.ElapsedFact.IDLE) ? facts.latestRead(1) : Optional.empty();
     }
 
     private Due sinceCreation(Due due) {

@@ -45,16 +45,17 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
                     List.of(when));
         }
         Pressure pressure = rule.pressure();
-        return pressure == null
-                ? of(rule.when(), facts, now)
-                : new Explained(
-                        "frees space when " + pressure.from() + ", until " + pressure.until() + ", coldest first",
-                        Truth.UNKNOWN, List.of(of(pressure.objects(), facts, now)));
+        if (pressure == null) {
+            return of(rule.when(), facts, now);
+        }
+        Explained eligible = of(pressure.objects(), facts, now);
+        return new Explained("eligible to free space when " + pressure.from() + ", until " + pressure.until() + ", coldest first",
+                eligible.value(), pressure.objects() instanceof Predicate.Constant ? List.of() : List.of(eligible));
     }
 
     @Override
     public Explained constant(Predicate.Constant node) {
-        return explained(node, Boolean.toString(node.value()), List.of());
+        return explained(node, node.value() ? "always matches" : "never matches", List.of());
     }
 
     @Override

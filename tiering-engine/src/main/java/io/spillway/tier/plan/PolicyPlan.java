@@ -322,6 +322,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         Outlook outlook = Outlook.of(policy, facts);
         return outlook.nextDue(now, new Moves(candidate.tieredTo(),
                 candidate.storagePolicy().map(StoragePolicyName::value))).or(() -> outlook.nextDue(now))
+                .map(due -> outlook.sinceUse(due, now))
                 .map(due -> candidate.stays()
                         .filter(until -> !(due.then() instanceof Action.Recall) && until.isAfter(due.at()))
                         .map(until -> new Due(until, due.rule(), due.then())).orElse(due))

@@ -142,7 +142,6 @@ public final class CostEstimates implements AutoCloseable {
 
     /** The policies in force, and the buckets that none governs: data that comes there fills the disks as well. */
     private List<PolicyBill> everything(Terms terms) {
-        // A capacity policy for all accounts would count every bucket a second time.
         List<PolicyVersion> inForce = policies.running().stream()
                 .filter(version -> !version.policy().applies().beside()).toList();
         List<PolicyBill> bills = new ArrayList<>(inForce.stream().map(version -> PolicyBill.of(candidates, version,
@@ -151,6 +150,8 @@ public final class CostEstimates implements AutoCloseable {
                 version -> GovernedContainers.governs(version, container)),
                 Policy.holding("none", Scope.EVERYTHING, Optional.empty(), /* strict= */ false),
                 terms));
+        policies.running().stream().filter(version -> version.policy().applies().beside())
+                .forEach(version -> bills.add(PolicyBill.of(candidates, version, terms)));
         return bills;
     }
 
@@ -168,13 +169,20 @@ public final class CostEstimates implements AutoCloseable {
             List<Bill> done = new ArrayList<>();
             long before = 0;
             for (PolicyBill bill : bills) {
-                done.add(bill.with(conditions.of(bill.policy(), terms))
-                        .make(new Part(course, before, bills.size() == 1)));
+                Bill one = bill.with(conditions.of(bill.policy(), terms)).make(new Part(course, before, bills.size() == 1));
+                done.add(bills.size() > 1 && bill.policy().applies().beside() ? movesOnly(bill.policy(), one) : one);
                 before += done.getLast().objects();
             }
             Bill whole = Bill.joined(done);
             return whole.with(compressed(whole));
         }));
+    }
+
+    /** The other parts of an outlook have counted the objects and the growth of a capacity policy's buckets. */
+    private static Bill movesOnly(Policy capacity, Bill bill) {
+        return new Bill(0, 0, 0, bill.total(), bill.rules(), bill.weeks(), bill.warnings(), bill.protection(), List.of(), bill.prognosis())
+                .with(bill.weeks().isEmpty() ? List.of() : List.of("an object that both policy " + capacity.name()
+                        + " and its bucket's policy would move counts twice, so the cost may be lower and the disks full sooner"));
     }
 
     /** Nobody knows how well objects to come are compressed, so a bill counts them in full, and says what became of others. */
