@@ -18,9 +18,9 @@
 <p><progress value="${job.progress().done().bytes()}" max="${Math.max(1, plan.bytes())}" aria-label="Bytes done"></progress> ${Words.count(job.progress().done().objects())} of ${Words.count(plan.objects(), "object")}; @if(job.report() != null)comparing the copy with its source.@elseif(busy && shown.activity().filter(one -> one.running()).isPresent())${shown.activity().get().progress()}.@else about ${Words.duration(Duration.ofSeconds(job.progress().secondsLeft()))} left.@endif</p>
 @endif
 @if(job.state().equals("ready"))
-@if(plan.locks() != null && !plan.warnings().contains(plan.locks()))<p class="notice warn">${plan.locks()}</p>@endif
+@if(plan.locks() != null && !plan.warnings().contains(plan.locks()))<p class="notice warn">${Remedies.forPage(plan.locks())}</p>@endif
 @for(var warning : plan.warnings())
-<p class="notice warn">${warning}</p>
+<p class="notice warn">${Remedies.forPage(warning)}</p>
 @endfor
 @endif
 @if(visit.may("operator") && !job.isOver())
@@ -28,7 +28,7 @@
 @if(job.state().equals("running"))
 <button hx-post="/transfers/${job.transfer()}/pause" hx-target="#answer">Pause</button>
 @elseif(!busy)
-<button class="main" hx-post="/transfers/${job.transfer()}/resume" hx-target="#answer" hx-confirm="${job.state().equals("ready") ? plan.locks() : null}">${job.state().equals("ready") ? "Start" : "Resume"}</button>
+<button class="main" hx-post="/transfers/${job.transfer()}/resume" hx-target="#answer" hx-confirm="${job.state().equals("ready") && plan.locks() != null ? Remedies.forPage(plan.locks()) + " Start the import?" : null}">${job.state().equals("ready") ? "Start" : "Resume"}</button>
 @endif
 <button class="danger" hx-post="/transfers/${job.transfer()}/cancel" hx-target="#answer">Cancel</button>
 </div>

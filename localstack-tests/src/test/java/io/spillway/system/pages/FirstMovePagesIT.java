@@ -1,5 +1,8 @@
 package io.spillway.system.pages;
 
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.regions.Region;
+import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -230,6 +233,52 @@ class FirstMovePagesIT {
 
     @Test
     @Order(7)
+    void whatALaterVersionMovedIsBroughtBack() {
+        console.go("/insights");
+        click("media/" + ODD_FOLDER);
+        click("Apply policy: move 1 object at the next run");
+        click("Run now");
+        page.waitForURL("**/work");
+        page.waitForCondition(
+                () -> page.request().get(appliance.admin().resolve("/targets").toString()).text().contains("4 moves"));
+        page.waitForCondition(() -> quoteWayBack().contains("Recall 1 object"));
+        console.screenshot("way-back");
+        page.locator("#way-back button").click();
+        page.waitForURL("**/work");
+        page.waitForCondition(() -> quoteWayBack().contains("keep local is in a target"));
+        assertThat(console.errors()).isEmpty();
+    }
+
+    private static String quoteWayBack() {
+        console.go("/policies/archive");
+        page.getByText("Bring data back…").last().click();
+        return page.locator("#way-back:has(p)").textContent();
+    }
+
+    @Test
+    @Order(8)
+    void anImportAsksBeforeItLocks() throws Exception {
+        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1).forcePathStyle(true)
+                .credentialsProvider(ApplianceCredentials.of(folder.resolve("data"))).build()) {
+            s3.createBucket(bucket -> bucket.bucket("records").objectLockEnabledForBucket(true));
+            s3.putObjectLockConfiguration(put -> put.bucket("records").objectLockConfiguration(lock -> lock
+                    .objectLockEnabled("Enabled").rule(rule -> rule.defaultRetention(all -> all.mode("COMPLIANCE").years(7)))));
+        }
+        console.go("/transfers");
+        fill(Map.of("source", folder.resolve("share").toString(), "bucket", "records"));
+        click("Plan import");
+        shows("main", "will LOCK 5 objects");
+        console.screenshot("import-locks");
+        List<String> asked = new ArrayList<>();
+        page.onDialog(dialog -> asked.add(dialog.message()));
+        click("Start");
+        shows("main", "The copy matches the source");
+        assertThat(asked).singleElement().asString().contains("LOCK 5 objects in compliance mode until 2")
+                .endsWith("Start the import?").doesNotContain("--");
+    }
+
+    @Test
+    @Order(9)
     @Tag("faults")
     void thePagesAreReadableWithABrokenTarget() throws IOException {
         Files.move(folder.resolve("cold"), folder.resolve("unmounted"));
