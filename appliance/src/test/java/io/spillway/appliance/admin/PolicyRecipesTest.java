@@ -230,12 +230,13 @@ class PolicyRecipesTest {
     void theCapacityPolicyIsExplainedAndInTheOutlook() throws Exception {
         put("a", "b");
         pass(2);
-        tier.applyByPlan("""
+        PlanAnswer plan = PolicyPlanCommand.complete(operator, Map.of("text", """
                 apiVersion: spillway/v1
                 policy: room
                 applies: { account: "*", containers: ["*"] }
                 rules: [{ name: full, when: pool.free < 900*TiB, until: pool.free > 901*TiB, then: { tier: cold } }]
-                """);
+                """), QUIET);
+        operator.execute(PolicyCalls.applyConfirmed(plan));
         BillAnswer outlook = operator.call(PolicyCalls.outlook());
         while (outlook.state().equals("running")) {
             outlook = operator.call(PolicyCalls.outlook());
