@@ -64,7 +64,7 @@
 @endfor
 </dl>
 @for(var note : plan.notes())
-<p>${note}</p>
+@if(!job.state().equals("ready") || !note.equals(plan.locks()))<p>${Remedies.forPage(note)}</p>@endif
 @endfor
 </section>
 @if(!job.findings().isEmpty())

@@ -12,6 +12,7 @@ public final class Remedies {
             new Wording("add --ca FILE to target add", "enter its certificate under \"Proxy and private CA\""),
             new Wording("with --source-ca", "under \"Private CA\""),
             new Wording("--retain-from-mtime", "the option \"Count default retention from the modification time\""),
+            new Wording("add --all-folders", "select \"Keep attributes of all folders\""),
             new Wording("with --region", "under \"Region\""),
             new Wording("; (add|write) --region", "; enter the region"),
             new Wording("\\b(check|correct|and) --(endpoint|path)", "$1 the $2"),

@@ -17,12 +17,14 @@ final class NumberArguments {
         register(line, double.class, Double.class, Double::valueOf, "a number, such as 0.5");
     }
 
-    private static <T> void register(CommandLine line, Class<T> primitive, Class<T> boxed, Function<String, T> parser, String expected) {
+    private static <T> void register(CommandLine line, Class<T> primitive, Class<T> boxed, Function<String, T> parser,
+            String expected) {
         ITypeConverter<T> converter = text -> {
             try {
                 return parser.apply(text);
             } catch (NumberFormatException _) {
-                throw new TypeConversionException("\"" + text + "\" is " + (text.matches("[-+]?\\d+") ? "out of range" : "not " + expected));
+                throw new TypeConversionException(
+                        "\"" + text + "\" is " + (text.matches("[-+]?\\d+") ? "out of range" : "not " + expected));
             }
         };
         line.registerConverter(primitive, converter).registerConverter(boxed, converter);

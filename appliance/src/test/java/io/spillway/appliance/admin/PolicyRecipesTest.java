@@ -242,7 +242,8 @@ class PolicyRecipesTest {
             outlook = operator.call(PolicyCalls.outlook());
         }
         SoftAssertions softly = new SoftAssertions();
-        softly.assertThat(outlook.weeks()).extracting(week -> week.policy() + " " + week.objects()).containsExactly("room 2");
+        softly.assertThat(outlook.weeks()).extracting(week -> week.policy() + " " + week.objects())
+                .containsExactly("room 2");
         softly.assertThat(outlook.objects()).as("no bucket counts twice").isEqualTo(2);
         softly.assertThat(explain("a")).contains("true     eligible").doesNotContain("unknown", "true     true");
         softly.assertAll();

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-
 /** The results of one item, or the sums of one phase. Not thread-safe. */
 public final class Tally {
     private final Map<Count, Amount> amounts = new EnumMap<>(Count.class);

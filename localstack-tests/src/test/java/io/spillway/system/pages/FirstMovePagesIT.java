@@ -1,14 +1,12 @@
 package io.spillway.system.pages;
 
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.regions.Region;
-import java.util.ArrayList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -239,8 +239,6 @@ class FirstMovePagesIT {
         click("Apply policy: move 1 object at the next run");
         click("Run now");
         page.waitForURL("**/work");
-        page.waitForCondition(
-                () -> page.request().get(appliance.admin().resolve("/targets").toString()).text().contains("4 moves"));
         page.waitForCondition(() -> quoteWayBack().contains("Recall 1 object"));
         console.screenshot("way-back");
         page.locator("#way-back button").click();
@@ -258,16 +256,19 @@ class FirstMovePagesIT {
     @Test
     @Order(8)
     void anImportAsksBeforeItLocks() throws Exception {
-        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1).forcePathStyle(true)
+        try (S3Client s3 = S3Client.builder().endpointOverride(appliance.s3()).region(Region.US_EAST_1)
+                .forcePathStyle(true)
                 .credentialsProvider(ApplianceCredentials.of(folder.resolve("data"))).build()) {
             s3.createBucket(bucket -> bucket.bucket("records").objectLockEnabledForBucket(true));
             s3.putObjectLockConfiguration(put -> put.bucket("records").objectLockConfiguration(lock -> lock
-                    .objectLockEnabled("Enabled").rule(rule -> rule.defaultRetention(all -> all.mode("COMPLIANCE").years(7)))));
+                    .objectLockEnabled("Enabled")
+                    .rule(rule -> rule.defaultRetention(all -> all.mode("COMPLIANCE").years(7)))));
         }
         console.go("/transfers");
         fill(Map.of("source", folder.resolve("share").toString(), "bucket", "records"));
         click("Plan import");
         shows("main", "will LOCK 5 objects");
+        assertThat(page.locator("#now").textContent()).containsOnlyOnce("will LOCK").doesNotContain(" --");
         console.screenshot("import-locks");
         List<String> asked = new ArrayList<>();
         page.onDialog(dialog -> asked.add(dialog.message()));

@@ -1,7 +1,5 @@
 package io.spillway.policy.due;
 
-import io.spillway.policy.predicate.Predicate.NowIs;
-import io.spillway.policy.predicate.Predicate.Leaf;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +11,8 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.fact.Facts;
+import io.spillway.policy.predicate.Predicate.Leaf;
+import io.spillway.policy.predicate.Predicate.NowIs;
 
 /**
  * Which rule decides over an object at every instant, if nothing about the object changes. It says at each instant what the

@@ -49,7 +49,8 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
             return of(rule.when(), facts, now);
         }
         Explained eligible = of(pressure.objects(), facts, now);
-        return new Explained("eligible to free space when " + pressure.from() + ", until " + pressure.until() + ", coldest first",
+        return new Explained(
+                "eligible to free space when " + pressure.from() + ", until " + pressure.until() + ", coldest first",
                 eligible.value(), pressure.objects() instanceof Predicate.Constant ? List.of() : List.of(eligible));
     }
 

@@ -169,7 +169,8 @@ public final class CostEstimates implements AutoCloseable {
             List<Bill> done = new ArrayList<>();
             long before = 0;
             for (PolicyBill bill : bills) {
-                Bill one = bill.with(conditions.of(bill.policy(), terms)).make(new Part(course, before, bills.size() == 1));
+                Bill one = bill.with(conditions.of(bill.policy(), terms))
+                        .make(new Part(course, before, bills.size() == 1));
                 done.add(bills.size() > 1 && bill.policy().applies().beside() ? movesOnly(bill.policy(), one) : one);
                 before += done.getLast().objects();
             }
@@ -180,9 +181,12 @@ public final class CostEstimates implements AutoCloseable {
 
     /** The other parts of an outlook have counted the objects and the growth of a capacity policy's buckets. */
     private static Bill movesOnly(Policy capacity, Bill bill) {
-        return new Bill(0, 0, 0, bill.total(), bill.rules(), bill.weeks(), bill.warnings(), bill.protection(), List.of(), bill.prognosis())
-                .with(bill.weeks().isEmpty() ? List.of() : List.of("an object that both policy " + capacity.name()
-                        + " and its bucket's policy would move counts twice, so the cost may be lower and the disks full sooner"));
+        return new Bill(0, 0, 0, bill.total(), bill.rules(), bill.weeks(), bill.warnings(), bill.protection(),
+                List.of(), bill.prognosis())
+                .with(bill.weeks().isEmpty()
+                        ? List.of()
+                        : List.of("an object that both policy " + capacity.name()
+                                + " and its bucket's policy would move counts twice, so the cost may be lower and the disks full sooner"));
     }
 
     /** Nobody knows how well objects to come are compressed, so a bill counts them in full, and says what became of others. */

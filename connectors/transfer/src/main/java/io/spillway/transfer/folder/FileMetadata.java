@@ -79,7 +79,7 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
         return new FileMetadata(
                 parse(all, "file-permissions", text -> Integer.parseUnsignedInt(text, 8))
                         .or(() -> folder ? s3fsFolderMode(all) : Optional.empty())
-.or(() -> mode(all, 8, folder)).or(() -> mode(all, 10, folder)),
+                        .or(() -> mode(all, 8, folder)).or(() -> mode(all, 10, folder)),
                 id(all, "file-owner", "uid"), id(all, "file-group", "gid"), time(all, "mtime"), time(all, "atime"));
     }
 

@@ -8,11 +8,11 @@ import java.util.Set;
 
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.transfer.TransferRequest;
 import io.spillway.policy.fact.Facts;
-import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.transfer.TransferRequest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -25,7 +25,9 @@ class FileMetadataTest {
 
     @ParameterizedTest
     @CsvSource({"100644, false, 100644", "33188, false, 100644", "33261, false, 100755", "41471, false, 120777",
-            "40755, true, 40755", "16877, true, 40755", "644, false, 644", "493, true, 755", "448, true, 700", "504, true, 770", "511, true, 777", "1023, true, 1777", "755, true, 755", "500, true, 500", "1777, true, 1777"})
+            "40755, true, 40755", "16877, true, 40755", "644, false, 644", "493, true, 755", "448, true, 700",
+            "504, true, 770", "511, true, 777", "1023, true, 1777", "755, true, 755", "500, true, 500",
+            "1777, true, 1777"})
     void theBaseOfAModeIsRecognised(String value, boolean folder, String octal) {
         assertThat(FileMetadata.read(Map.of("mode", value), folder).mode().map(Integer::toOctalString)).contains(octal);
     }

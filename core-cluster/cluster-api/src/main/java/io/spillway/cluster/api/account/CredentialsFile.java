@@ -36,7 +36,9 @@ public final class CredentialsFile {
             new Spelling("B2_APPLICATION_KEY_ID", "B2_APPLICATION_KEY"));
     private static final Map<String, List<String>> SETTINGS = Map.of("region",
             List.of("region", "aws_region", "aws_default_region"),
-            SERVICE, List.of(SERVICE, "url", "endpoint", "host_base", "endpoint_url", "aws_endpoint_url_s3", "aws_endpoint_url"), "proxy_user", List.of("proxy_user"),
+            SERVICE,
+            List.of(SERVICE, "url", "endpoint", "host_base", "endpoint_url", "aws_endpoint_url_s3", "aws_endpoint_url"),
+            "proxy_user", List.of("proxy_user"),
             "proxy_password", List.of("proxy_password"));
 
     /** What one maker calls the two parts of a key. */
@@ -146,7 +148,8 @@ public final class CredentialsFile {
         }
         // Only s3cmd calls it access_token. Among shell variables, that is the secret of some other service.
         find(profile, Stream.of(TOKEN, "SessionToken", "aws_security_token"))
-                .or(() -> find(profile, Stream.of("access_token")).filter(_ -> profile.fields().containsKey("access_key")))
+                .or(() -> find(profile, Stream.of("access_token"))
+                        .filter(_ -> profile.fields().containsKey("access_key")))
                 .ifPresent(token -> key.put(TOKEN, token.getValue()));
         return key;
     }

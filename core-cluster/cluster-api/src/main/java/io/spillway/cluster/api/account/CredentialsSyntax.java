@@ -1,6 +1,5 @@
 package io.spillway.cluster.api.account;
 
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 
 /** Splits the text of a credentials file into profiles. No message repeats any of the text. */
 final class CredentialsSyntax {
@@ -45,12 +45,15 @@ final class CredentialsSyntax {
 
     static List<Profile> profiles(String content, String subject) throws CredentialsException {
         String text = content.replace("\ufeff", "").replace('\u00a0', ' ').strip();
-        List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
+        List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
         if (String.join("", lines).matches("(?s)(\\[\\s*)?\\{.*")) {
             return json(text, subject);
         }
         // A spreadsheet saves UTF-16 with tabs between the cells.
-        List<String> rows = lines.isEmpty() || lines.getFirst().matches(".*[,;].*") ? lines : lines.stream().map(line -> line.replace('\t', ',')).toList();
+        List<String> rows = lines.isEmpty() || lines.getFirst().matches(".*[,;].*")
+                ? lines
+                : lines.stream().map(line -> line.replace('\t', ',')).toList();
         return !rows.isEmpty() && CSV_HEAD.matcher(rows.getFirst()).matches() ? csv(rows) : ini(lines);
     }
 
@@ -109,7 +112,8 @@ final class CredentialsSyntax {
     private static List<Profile> json(String text, String subject) throws CredentialsException {
         List<Profile> profiles = new ArrayList<>();
         Deque<Profile> open = new ArrayDeque<>();
-        try (JsonParser json = JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_YAML_COMMENTS)
+        try (JsonParser json = JsonFactory.builder()
+                .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_YAML_COMMENTS)
                 .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build()).build()
                 .createParser(text)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {

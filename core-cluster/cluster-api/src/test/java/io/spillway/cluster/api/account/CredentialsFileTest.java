@@ -64,7 +64,8 @@ class CredentialsFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"endpoint_url, service", "AWS_ENDPOINT_URL, service", "AWS_ENDPOINT_URL_S3, service", "access_token, aws_session_token"})
+    @CsvSource({"endpoint_url, service", "AWS_ENDPOINT_URL, service", "AWS_ENDPOINT_URL_S3, service",
+            "access_token, aws_session_token"})
     void theServiceAndTheTokenOfAKeyAreRead(String field, String name) throws Exception {
         assertThat(CredentialsFile.parse("access_key=a\nsecret_key=b\n" + field + "=c")).containsEntry(name, "c");
     }
