@@ -124,8 +124,8 @@ public final class ChunkService implements NodeCall.Service {
             OutboundBody out = call.answer();
             out.write(buffer.flip());
             while (at < length) {
-                at += reader.read(from + at, length - at, buffer.clear());
-                out.write(buffer.flip());
+                int sent = at;
+                at += out.write(length - sent, target -> reader.read(from + sent, length - sent, target));
             }
             out.close();
         }

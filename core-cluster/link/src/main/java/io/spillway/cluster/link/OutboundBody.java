@@ -37,18 +37,41 @@ public final class OutboundBody extends OutputStream {
         while (bytes.hasRemaining()) {
             int length = Math.min(PART, bytes.remaining());
             reserve(length);
-            ByteBuf part = channel.alloc().directBuffer(length, length)
-                    .writeBytes(bytes.slice(bytes.position(), length));
+            send(channel.alloc().directBuffer(length, length).writeBytes(bytes.slice(bytes.position(), length)));
             bytes.position(bytes.position() + length);
-            var _ = channel.writeAndFlush(new DefaultHttpContent(part), channel.newPromise().addListener(sent -> {
-                if (!sent.isSuccess()) {
-                    failure = sent.cause();
-                    // No later part may follow the gap.
-                    var _ = channel.close();
-                }
-                window.release(length);
-            }));
         }
+    }
+
+    /** Puts bytes into a direct buffer, which it must not keep. */
+    @FunctionalInterface
+    public interface Source<E extends Exception> {
+        void fill(ByteBuffer target) throws E;
+    }
+
+    /** Sends what the source puts into a buffer of up to {@code most} bytes, without a copy, and returns how many it put. */
+    public <E extends Exception> int write(int most, Source<E> source) throws E, IOException {
+        ByteBuf part = channel.alloc().directBuffer(Math.min(PART, most));
+        try {
+            ByteBuffer target = part.nioBuffer(0, Math.min(PART, most));
+            source.fill(target);
+            reserve(target.position());
+            send(part.writerIndex(target.position()).retain());
+            return target.position();
+        } finally {
+            part.release();
+        }
+    }
+
+    private void send(ByteBuf part) {
+        int length = part.readableBytes();
+        var _ = channel.writeAndFlush(new DefaultHttpContent(part), channel.newPromise().addListener(sent -> {
+            if (!sent.isSuccess()) {
+                failure = sent.cause();
+                // No later part may follow the gap.
+                var _ = channel.close();
+            }
+            window.release(length);
+        }));
     }
 
     private void reserve(int length) throws IOException {

@@ -78,8 +78,8 @@ final class Transport {
                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(SMALLEST_READ, SMALLEST_READ, WINDOW))
                 .setOption(ChannelOption.TCP_NODELAY, true);
         SslHandler handler = tls.newHandler(BUFFERS);
-        // Encrypts a block into one buffer, instead of one for each record of 16 KiB.
-        handler.setWrapDataSize(WINDOW + PAGE);
+        // Encrypts each buffer as it is. Joining a block with its HTTP framing would copy it, twice if the buffer has to grow.
+        handler.setWrapDataSize(0);
         channel.pipeline().addLast(handler);
         return handler;
     }
