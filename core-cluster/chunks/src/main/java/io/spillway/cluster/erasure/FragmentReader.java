@@ -28,7 +28,7 @@ import io.spillway.erasure.ReedSolomon;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an erasure-coded metachunk. A healthy read touches only the fragments that hold its range. A cell that is missing, damaged or
+ * Reads an erasure-coded metachunk. A healthy read touches only the fragments that hold its range, or local parity in place of one. A cell that is missing, damaged or
  * slow is rebuilt from its stripe and checked against the object's checksum. A fragment that failed stays a last resort, so damage in
  * different stripes of many fragments is survived.
  */
@@ -53,6 +53,11 @@ public final class FragmentReader implements ChunkReader {
 
         /** Whether the fragment should be tried only as a last resort. */
         boolean isOffline(ChunkReplica file);
+
+        /** Whether reading the fragment spares the network. */
+        default boolean isLocal(ChunkReplica file) {
+            return false;
+        }
 
         /** Reports the first failure of each fragment. */
         void failed(ChunkReplica file, ChunkException failure);
@@ -81,6 +86,9 @@ public final class FragmentReader implements ChunkReader {
     public int read(long offset, int wanted, ByteBuffer target) throws ChunkException {
         int block = (int) (offset / CELL);
         int fragment = block % code.data();
+        if (stripe < 0 && wanted >= code.stripeBytes()) {
+            preferLocalParity();
+        }
         if (stripe != block / code.data()) {
             stripe = block / code.data();
             loaded.clear();
@@ -92,6 +100,15 @@ public final class FragmentReader implements ChunkReader {
         int length = Math.min(Math.min(wanted, lengthOf(fragment) - from), target.remaining());
         target.put(cells[fragment % cells.length].slice(from, length));
         return length;
+    }
+
+    /** With two data fragments elsewhere, decoding from this node's parity halves what crosses the network, and costs less than its TLS. */
+    private void preferLocalParity() {
+        List<Source> remote = sources.stream().filter(one -> one.index < code.data() && !one.suspect && !access.isLocal(one.file)).toList();
+        if (code.data() == 2 && remote.size() == 2 && sources.stream().anyMatch(one -> !one.suspect && access.isLocal(one.file))) {
+            remote.getLast().suspect = true;
+            sources.sort(Comparator.comparing(one -> !access.isLocal(one.file)));
+        }
     }
 
     private int lengthOf(int fragment) {

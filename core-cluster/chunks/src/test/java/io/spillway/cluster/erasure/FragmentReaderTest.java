@@ -46,6 +46,7 @@ class FragmentReaderTest {
         private final Set<Integer> opened = ConcurrentHashMap.newKeySet();
         private final Semaphore hanging = new Semaphore(0);
         private int lost;
+        private int local = -1;
         private int unreachable;
         private int slow;
         private int slowOnce;
@@ -127,6 +128,11 @@ class FragmentReaderTest {
         @Override
         public boolean isOffline(ChunkReplica file) {
             return false;
+        }
+
+        @Override
+        public boolean isLocal(ChunkReplica file) {
+            return file.fragment().orElseThrow().index() == local;
         }
 
         @Override
@@ -231,5 +237,23 @@ class FragmentReaderTest {
         fragments.stored.get(2)[7]++;
         fragments.lost = 0b001;
         assertThatThrownBy(() -> fragments.assertReads(0, 1)).hasMessageContaining("after decoding");
+    }
+
+    @Test
+    void localParityReplacesARemoteFragmentWhichStaysALastResort() throws Exception {
+        Fragments fragments = new Fragments(2, 1, 5 * CELL + 7);
+        fragments.local = 2;
+
+        fragments.assertReads(CELL + 3, 5 * CELL + 7);
+        assertThat(fragments.opened).containsExactlyInAnyOrder(0, 2);
+
+        fragments.opened.clear();
+        fragments.assertReads(CELL, CELL + 9);
+        assertThat(fragments.opened).containsExactly(1);
+
+        for (int lost = 0; lost < 3; lost++) {
+            fragments.lost = 1 << lost;
+            fragments.assertReads(0, 5 * CELL + 7);
+        }
     }
 }

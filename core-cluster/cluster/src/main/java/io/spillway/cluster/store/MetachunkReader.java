@@ -90,6 +90,11 @@ final class MetachunkReader implements TieredRead.Direct {
         }
 
         @Override
+        public boolean isLocal(ChunkReplica file) {
+            return node.conscience().isThisNode(file.node());
+        }
+
+        @Override
         public void failed(ChunkReplica file, ChunkException why) {
             report(file, why);
         }
