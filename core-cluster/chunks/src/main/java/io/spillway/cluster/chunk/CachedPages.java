@@ -12,8 +12,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 /**
- * Starts writeback and takes files out of Linux's page cache, for which Java has no calls. Writing past the cache would do the same, but a hard disk would then
- * seek for every block.
+ * Starts writeback and takes files out of Linux's page cache, for which Java has no calls.
  */
 public final class CachedPages {
     /** O_RDONLY and O_CLOEXEC. */

@@ -20,7 +20,7 @@ final class DirectoryChunkReader implements ChunkReader {
     private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
 
     private static final Set<OpenOption> PLAIN = Set.of(StandardOpenOption.READ);
-    private static final Set<OpenOption> DIRECT = direct();
+    private static final Set<OpenOption> DIRECT = SystemDisk.direct(StandardOpenOption.READ);
 
     private final DirectoryChunkVolume volume;
     private final ChunkId chunk;
@@ -59,16 +59,6 @@ final class DirectoryChunkReader implements ChunkReader {
             throw new ChunkException.NoSuchChunk(volume.id(), chunk);
         } catch (IOException e) {
             throw volume.gate().failed("opening chunk " + chunk, e);
-        }
-    }
-
-    /** O_DIRECT. It is asked for by name because the JDK does not promise to keep it. */
-    private static Set<OpenOption> direct() {
-        try {
-            return Set.of(StandardOpenOption.READ,
-                    (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null));
-        } catch (ReflectiveOperationException _) {
-            return PLAIN;
         }
     }
 

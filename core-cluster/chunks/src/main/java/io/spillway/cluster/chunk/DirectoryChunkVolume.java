@@ -284,6 +284,10 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         return disk;
     }
 
+    boolean hasDirectIo() {
+        return once == PageCache.PASSED;
+    }
+
     boolean syncKeepsName() {
         return syncKeepsName;
     }

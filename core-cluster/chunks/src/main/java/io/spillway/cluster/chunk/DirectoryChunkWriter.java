@@ -24,6 +24,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
     private final Path unsealed;
     private final FileChannel file;
     private final PageCache cache;
+    private final DirectWrites direct;
     private long length;
     private boolean sealed;
 
@@ -32,6 +33,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
         this.volume = volume;
         this.chunk = chunk;
         unsealed = volume.folders().unsealed(chunk);
+        direct = new DirectWrites(volume.disk(), volume.threads(), unsealed);
         try {
             file = volume.threads().call(() -> volume.disk().create(unsealed));
         } catch (IOException e) {
@@ -50,8 +52,12 @@ final class DirectoryChunkWriter implements ChunkWriter {
             volume.requireRoom();
         }
         try {
+            if (volume.hasDirectIo() && direct.offer(before, bytes)) {
+                return;
+            }
+            direct.flush();
             var _ = volume.threads().call(() -> {
-                volume.disk().write(file, bytes);
+                volume.disk().write(before == 0 ? file : file.position(before), bytes);
                 if (before / WRITEBACK_BYTES != length / WRITEBACK_BYTES) {
                     CachedPages.startWriteback(unsealed);
                 }
@@ -73,6 +79,11 @@ final class DirectoryChunkWriter implements ChunkWriter {
 
     private void sealNow(ChunkDescription description) throws ChunkException {
         volume.gate().requireWritable();
+        try {
+            direct.flush();
+        } catch (IOException e) {
+            throw volume.gate().failed("writing chunk " + chunk, e);
+        }
         describe(description);
         try {
             volume.disk().rename(unsealed, volume.folders().sealed(chunk));
@@ -115,6 +126,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
     /** What cannot be removed now is found in the incoming folder at the next start. */
     @Override
     public void close() {
+        direct.discard();
         try {
             file.close();
             if (!sealed) {

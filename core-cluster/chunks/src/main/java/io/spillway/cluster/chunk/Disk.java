@@ -11,6 +11,9 @@ interface Disk {
 
     void write(FileChannel file, ByteBuffer bytes) throws IOException;
 
+    /** Writes to an existing file past the page cache. The offset, and each buffer's address and length, are multiples of a page. */
+    void writeDirectly(Path file, long offset, ByteBuffer[] blocks) throws IOException;
+
     void writeAttribute(Path file, String name, byte[] value) throws IOException;
 
     /** Makes a file's bytes and attributes durable. */

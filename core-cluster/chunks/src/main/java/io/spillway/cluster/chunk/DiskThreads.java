@@ -43,26 +43,33 @@ final class DiskThreads {
                 inline.release();
             }
         }
-        return handOff(call);
+        return await(start(call));
     }
 
-    private <T> T handOff(Call<T> call) throws IOException {
+    /** Returns once the call has a place in the disk's queue. */
+    <T> CompletableFuture<T> start(Call<T> call) {
         queueDepth.acquireUninterruptibly();
+        return start(call, POOL).whenComplete((_, _) -> queueDepth.release());
+    }
+
+    static <T> CompletableFuture<T> start(Call<T> call, Executor thread) {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                return call.run();
+            } catch (IOException e) {
+                throw new CompletionException(e);
+            }
+        }, thread);
+    }
+
+    static <T> T await(CompletableFuture<T> started) throws IOException {
         try {
-            return CompletableFuture.supplyAsync(() -> {
-                try {
-                    return call.run();
-                } catch (IOException e) {
-                    throw new CompletionException(e);
-                }
-            }, POOL).join();
+            return started.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof IOException cause) {
                 throw cause;
             }
             throw e;
-        } finally {
-            queueDepth.release();
         }
     }
 }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -18,6 +19,8 @@ import io.spillway.cluster.api.file.FileTrees;
 
 /** The operating system's files. */
 final class SystemDisk implements Disk {
+    private static final Set<OpenOption> DIRECT_WRITE = direct(StandardOpenOption.WRITE);
+
     /** By path, one for each volume: looking one up reads the whole mount table, asking it is one system call. */
     private final Map<Path, FileStore> stores = new ConcurrentHashMap<>();
 
@@ -30,6 +33,26 @@ final class SystemDisk implements Disk {
     public void write(FileChannel file, ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
             file.write(bytes);
+        }
+    }
+
+    @Override
+    public void writeDirectly(Path file, long offset, ByteBuffer[] blocks) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, DIRECT_WRITE)) {
+            channel.position(offset);
+            while (blocks[blocks.length - 1].hasRemaining()) {
+                channel.write(blocks);
+            }
+        }
+    }
+
+    /** Adds O_DIRECT. It is asked for by name because the JDK does not promise to keep it. */
+    static Set<OpenOption> direct(OpenOption access) {
+        try {
+            return Set.of(access,
+                    (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null));
+        } catch (ReflectiveOperationException _) {
+            return Set.of(access);
         }
     }
 

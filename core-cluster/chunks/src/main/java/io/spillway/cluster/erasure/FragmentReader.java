@@ -104,8 +104,10 @@ public final class FragmentReader implements ChunkReader {
 
     /** With two data fragments elsewhere, decoding from this node's parity halves what crosses the network, and costs less than its TLS. */
     private void preferLocalParity() {
-        List<Source> remote = sources.stream().filter(one -> one.index < code.data() && !one.suspect && !access.isLocal(one.file)).toList();
-        if (code.data() == 2 && remote.size() == 2 && sources.stream().anyMatch(one -> !one.suspect && access.isLocal(one.file))) {
+        List<Source> remote = sources.stream()
+                .filter(one -> one.index < code.data() && !one.suspect && !access.isLocal(one.file)).toList();
+        if (code.data() == 2 && remote.size() == 2
+                && sources.stream().anyMatch(one -> !one.suspect && access.isLocal(one.file))) {
             remote.getLast().suspect = true;
             sources.sort(Comparator.comparing(one -> !access.isLocal(one.file)));
         }

@@ -285,4 +285,50 @@ class DirectoryChunkVolumeTest implements FileVolumeContract {
             assertThat(file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), memory).isLoaded()).isFalse();
         }
     }
+
+    private void reopenOn(Path onDisk) throws Exception {
+        volume.close();
+        DirectoryChunkVolume.initialise(onDisk, IDENTITY);
+        volume = DirectoryChunkVolume.open(onDisk, OWNER, SETTINGS, disk);
+        assumeTrue(volume.hasDirectIo());
+    }
+
+    @Test
+    void directAndCachedWritesMixInOneChunk(@TempDir(factory = BesideTheBuild.class) Path onDisk) throws Exception {
+        reopenOn(onDisk);
+        int block = BlockChecksums.BLOCK_BYTES;
+        byte[] bytes = TestChunks.bytes(41 * block + 77, 3);
+
+        try (ChunkWriter writer = volume.create(id)) {
+            for (int at = 0, step; at < bytes.length; at += step) {
+                step = Math.min(at / block % 23 == 6 ? block / 2 : block, bytes.length - at);
+                writer.write(ByteBuffer.wrap(bytes, at, step));
+            }
+            writer.seal(TestChunks.description(bytes));
+        }
+
+        assertThat(Arrays.mismatch(Files.readAllBytes(volume.fileOf(id)), bytes)).isEqualTo(-1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aWriteThatFailsAfterItReturnedFailsTheSeal(int blocks, @TempDir(factory = BesideTheBuild.class) Path onDisk)
+            throws Exception {
+        reopenOn(onDisk);
+        byte[] bytes = TestChunks.bytes(blocks * BlockChecksums.BLOCK_BYTES, 3);
+        disk.breakAt(Step.WRITE, "No space left on device");
+
+        try (ChunkWriter writer = volume.create(id)) {
+            for (int at = 0; at < bytes.length; at += BlockChecksums.BLOCK_BYTES) {
+                writer.write(ByteBuffer.wrap(bytes, at, BlockChecksums.BLOCK_BYTES));
+            }
+            assertThatThrownBy(() -> writer.seal(TestChunks.description(bytes)))
+                    .isInstanceOf(ChunkException.VolumeFull.class);
+            disk.repair();
+            assertThatThrownBy(() -> writer.seal(TestChunks.description(bytes)))
+                    .isInstanceOf(ChunkException.VolumeFull.class);
+        }
+
+        assertThat(volume.fileOf(id)).doesNotExist();
+    }
 }

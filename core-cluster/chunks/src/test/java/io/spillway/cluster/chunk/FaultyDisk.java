@@ -66,6 +66,12 @@ final class FaultyDisk implements Disk {
     }
 
     @Override
+    public void writeDirectly(Path file, long offset, ByteBuffer[] blocks) throws IOException {
+        step(Step.WRITE);
+        disk.writeDirectly(file, offset, blocks);
+    }
+
+    @Override
     public void writeAttribute(Path file, String name, byte[] value) throws IOException {
         step(Step.ATTRIBUTE);
         disk.writeAttribute(file, name, value);

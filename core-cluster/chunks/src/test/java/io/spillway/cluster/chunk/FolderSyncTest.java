@@ -85,6 +85,11 @@ class FolderSyncTest {
         }
 
         @Override
+        public void writeDirectly(Path file, long offset, ByteBuffer[] blocks) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void writeAttribute(Path file, String name, byte[] value) {
             throw new AssertionError();
         }

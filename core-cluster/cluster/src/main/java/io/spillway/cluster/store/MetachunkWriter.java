@@ -149,7 +149,7 @@ final class MetachunkWriter implements AutoCloseable {
         }
     }
 
-    /** Writes in turn: the bytes only enter the page cache or a socket's buffer, and the transfers overlap from there. */
+    /** Writes in turn: the bytes only enter a buffer of the disk or of a socket, and the transfers overlap from there. */
     private void send(Predicate<Output> receives, ByteBuffer bytes) throws ObjectStoreException {
         for (Output output : outputs) {
             if (receives.test(output)) {
@@ -215,9 +215,13 @@ final class MetachunkWriter implements AutoCloseable {
     }
 
     private List<Output> removeFailed() {
-        List<Output> failed = outputs.stream().filter(output -> output.failure.isPresent()).toList();
-        failed.forEach(
-                output -> ChunkFailures.report(node.conscience(), output.volume.id(), output.failure.orElseThrow()));
+        List<Output> failed = new ArrayList<>();
+        for (Output output : outputs) {
+            if (output.failure.isPresent()) {
+                failed.add(output);
+                ChunkFailures.report(node.conscience(), output.volume.id(), output.failure.get());
+            }
+        }
         outputs.removeAll(failed);
         return failed;
     }

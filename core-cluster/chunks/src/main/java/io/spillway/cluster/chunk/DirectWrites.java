@@ -1,0 +1,93 @@
+package io.spillway.cluster.chunk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+/**
+ * Writes the whole blocks of one chunk past the page cache, while its writer prepares the next ones. The cache would allocate, fill and write back a
+ * page for every 4 KiB, and evict what clients read. Blocks that arrive during a write leave together in the next, so a slow disk gets long writes.
+ */
+final class DirectWrites {
+    private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
+    /** 1 MiB: below it, system calls and interrupts cost more than the bytes. */
+    private static final int LEAST_BLOCKS = 4;
+    /** 4 MiB: a hard disk writes this much for longer than it seeks. */
+    private static final int MOST_BLOCKS = 16;
+    /** For all volumes: at most a sixteenth of the heap's size, allocated on first use. Writers that get none use the page cache. */
+    private static final BlockBuffers BUFFERS = new BlockBuffers((int) (Runtime.getRuntime().maxMemory() / 16 / BLOCK),
+            Duration.ZERO);
+
+    private final Disk disk;
+    private final DiskThreads threads;
+    private final Path path;
+    private final List<ByteBuffer> queued = new ArrayList<>();
+    private long queuedAt;
+    private CompletableFuture<?> running = CompletableFuture.completedFuture(0);
+
+    DirectWrites(Disk disk, DiskThreads threads, Path path) {
+        this.disk = disk;
+        this.threads = threads;
+        this.path = path;
+    }
+
+    /**
+     * Takes a copy of the bytes, if they are one whole block and a buffer is free. Otherwise the caller must {@link #flush}, and write them itself.
+     *
+     * @throws IOException if an earlier block could not be written
+     */
+    boolean offer(long offset, ByteBuffer bytes) throws IOException {
+        Optional<ByteBuffer> buffer = offset % BLOCK == 0 && bytes.remaining() == BLOCK
+                ? BUFFERS.takeIfFree()
+                : Optional.empty();
+        if (buffer.isEmpty()) {
+            return false;
+        }
+        if (queued.isEmpty()) {
+            queuedAt = offset;
+        }
+        queued.add(buffer.get().put(bytes).flip());
+        if (queued.size() >= (running.isDone() ? LEAST_BLOCKS : MOST_BLOCKS)) {
+            var _ = DiskThreads.await(running);
+            running = threads.start(takeQueued());
+        }
+        return true;
+    }
+
+    /** Returns when the disk has every block, which makes none durable. After a failure, it fails for good. */
+    void flush() throws IOException {
+        var _ = DiskThreads.await(running);
+        if (!queued.isEmpty()) {
+            DiskThreads.Call<?> write = takeQueued();
+            running = Thread.currentThread().isVirtual()
+                    ? threads.start(write)
+                    : DiskThreads.start(write, Runnable::run);
+            var _ = DiskThreads.await(running);
+        }
+    }
+
+    private DiskThreads.Call<?> takeQueued() {
+        ByteBuffer[] blocks = queued.toArray(ByteBuffer[]::new);
+        long offset = queuedAt;
+        queued.clear();
+        return () -> {
+            try {
+                disk.writeDirectly(path, offset, blocks);
+                return offset;
+            } finally {
+                Arrays.stream(blocks).forEach(BUFFERS::give);
+            }
+        };
+    }
+
+    /** Drops the blocks that wait. A running write returns its own buffers. */
+    void discard() {
+        queued.forEach(BUFFERS::give);
+        queued.clear();
+    }
+}
