@@ -90,14 +90,16 @@ class PolicyAuthorTest {
     void aRollbackBringsBackOnlyWhatTheEarlierVersionKeepsLocal() throws Exception {
         done("policy apply --yes " + policy("own", "default", "raw", OLDER.formatted(300)));
         assertThat(run("policy rollback own").err()).contains("no earlier version");
-        done("policy apply --yes " + policy("own", "default", "raw", OLDER.formatted(30)));
-        done("policy run own --wait");
+        done("policy apply --yes " + policy("own", "default", "raw", 
+                "{ name: kept, when: object.key == \"100\", then: { tier: cold, keep: { local: 30d } } }, " + OLDER.formatted(30)));
+        assertThat(done("policy run own --at +1d --wait")).contains("2 released");
         assertThat(tiered()).containsExactly("100", "200", "400");
         done("target prices set cold --storage 0.01 --download 1000");
 
         assertThat(run("policy rollback own --to 2").err()).contains("is active");
         assertThat(done("policy rollback own --plan")).contains("2 objects, 390.6 KiB, come from target cold",
-                "It costs $0.37");
+                "takes 1 request ", "It costs $0.19");
+        assertThat(done("object recall raw --prefix 100 --plan")).contains("takes 0 requests", "It costs $0. ");
         assertThat(done("policy show own")).contains("days(30)");
         assertThat(done("policy rollback own --yes")).contains("policy rollback own --to 1 --recall");
         assertThat(done("policy show own")).contains("version 3", "days(300)");

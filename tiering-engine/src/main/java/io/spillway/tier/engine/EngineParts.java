@@ -86,7 +86,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 ports.store().chunks(), former, recalls);
         var jobs = new RecallJobs(new RecallWalk(directory.candidates(), directory.transitions(), ports.policies()),
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, planned),
-                moves::limits, name -> breaker.outage(ports.targets(), name),
+                moves::limits, name -> breaker.outage(ports.targets(), name), directory.levels(),
                 new JobRunner.Host(directory.texts(), node.turn()::isOurs, clock), tools.random());
         var backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
                 new InlineHolds(ports.policies(), ports.targets(), directory.levels(), peers, clock)::of,

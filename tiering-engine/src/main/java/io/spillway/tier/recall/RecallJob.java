@@ -37,13 +37,22 @@ public record RecallJob(String id, RecallSelection selection, Instant stays, Spe
     /**
      * Objects in one target.
      *
-     * @param remoteObjects that hold them, as far as their sizes tell
+     * @param remoteObjects that hold those without a local copy, as far as their sizes tell
+     * @param localObjects those among them whose local copy is not released yet
      */
-    public record Amount(long objects, long bytes, double remoteObjects) {
-        static final Amount NONE = new Amount(0, 0, 0);
+    public record Amount(long objects, long bytes, double remoteObjects, long localObjects, long localBytes) {
+        public Amount(long objects, long bytes, double remoteObjects) {
+            this(objects, bytes, remoteObjects, 0, 0);
+        }
+
+        /** The part that has to be read from the target. */
+        public Amount released() {
+            return new Amount(objects - localObjects, bytes - localBytes, remoteObjects);
+        }
 
         Amount plus(Amount other) {
-            return new Amount(objects + other.objects, bytes + other.bytes, remoteObjects + other.remoteObjects);
+            return new Amount(objects + other.objects, bytes + other.bytes, remoteObjects + other.remoteObjects,
+                    localObjects + other.localObjects, localBytes + other.localBytes);
         }
     }
 

@@ -12,6 +12,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.job.JobRun;
@@ -50,6 +52,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     private final RequestedRecalls recalls;
     private final Function<String, PackLimits> packs;
     private final Function<String, Optional<String>> outage;
+    private final FormatLevels levels;
     private final RandomGenerator random;
     private final AtomicLong batchesEnded = new AtomicLong();
 
@@ -58,13 +61,14 @@ public final class RecallJobs extends JobRunner<RecallJob> {
      * @param outage why a target cannot deliver now
      */
     public RecallJobs(RecallWalk walk, RequestedRecalls recalls, Function<String, PackLimits> packs,
-            Function<String, Optional<String>> outage, Host host,
+            Function<String, Optional<String>> outage, FormatLevels levels, Host host,
             RandomGenerator random) {
         super("recall", StateKind.RECALLS.prefix(), HISTORY, host);
         this.walk = walk;
         this.recalls = recalls;
         this.packs = packs;
         this.outage = outage;
+        this.levels = levels;
         this.random = random;
     }
 
@@ -170,7 +174,9 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         Map<String, Amount> found = new HashMap<>(job.found());
         for (Found object : page.objects()) {
             long length = object.generation().length();
-            found.merge(object.target(), new Amount(1, length, share(length, packs.apply(object.target()))),
+            found.merge(object.target(), object.local() && levels.current().isAtLeast(FormatLevel.V25)
+ ? new Amount(1, length, 0, 1, length)
+ : new Amount(1, length, share(length, packs.apply(object.target()))),
                     Amount::plus);
         }
         RecallJob counted = job.found(found, job.staying() + page.staying().size());

@@ -18,7 +18,6 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
-import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
@@ -185,6 +184,6 @@ public final class RecallWalk {
 
     private static Found found(Intent move, Candidate object) {
         return new Found(move.generation(), ((Movement.Tier) move.movement()).target(),
-                move.state() instanceof TransitionState.Committed, object.stays());
+                object.local(), object.stays());
     }
 }

@@ -148,27 +148,33 @@ public final class Recalls {
                     false,
                     null, 0, null, download(target, amount));
         }
-        Recall recall = tariff.get().recalling(amount.objects(), amount.remoteObjects(), amount.bytes(),
+        Amount read = amount.released();
+        Recall recall = tariff.get().recalling(read.objects(), read.remoteObjects(), read.bytes(),
                 speed.name().toLowerCase(Locale.ROOT));
-        return new Estimate(target, amount.objects(), amount.bytes(), restores, recall.hours(), recall.cost().amount(),
+        return new Estimate(target, amount.objects(), amount.bytes(), restores, read.objects() == 0 ? 0 : recall.hours(),
+ recall.cost().amount(),
                 recall.cost().complete(), tariff.get().book().currency(), tariff.get().least().days(),
-                recall.early().amount(), download(target, amount));
+                tariff.get().early((double) amount.bytes()).amount(), download(target, amount));
     }
 
-    private Download download(String target, Amount amount) {
+    private Download download(String target, Amount all) {
+        Amount amount = all.released();
+        if (amount.objects() == 0) {
+            return new Download(0, 0, Math.ceilDiv(all.objects(), ASSUMED_OBJECTS), "using their local copies");
+        }
         // A large object comes in ranges, and a pack whole.
         long slices = amount.bytes() / Storage.DEFAULT.metachunkBytes();
         long least = Math.clamp(Math.round(Math.ceil(amount.remoteObjects())), 1, amount.objects());
         long most = amount.objects() + amount.bytes() / Window.range(0);
         // Either target of a pair may be the one that is read.
         return TargetRecords.members(target).stream()
-                .map(name -> download(name, amount, Math.max(least, slices), most))
+                .map(name -> download(name, all, Math.max(least, slices), most))
                 .max(Comparator.comparingLong(Download::seconds)).orElseThrow();
     }
 
     private Download download(String target, Amount amount, long least, long most) {
         TargetRateLimit pace = TargetRateLimit.of(targets.find(target).map(TargetRecord::settings).orElse(Map.of()));
-        LineSpeeds.Estimate line = lines.download(target, amount.bytes());
+        LineSpeeds.Estimate line = lines.download(target, amount.released().bytes());
         String rate = lines.find(target).isPresent() || pace.limitsBytesAlways()
                 ? line.basis() + ", and an assumed "
                 : pace.limits().map(limits -> "the target's limit of " + limits + ", and ").orElse("") + "an assumed "
