@@ -111,7 +111,7 @@ final class RandomEstate {
                                 "zone: Asia/Tokyo\nrun: { at: '11:00' }"),
                         maybe("window: { days: " + pick("mon-fri", "sat-sun") + ", from: '18:00', to: '23:00' }"),
                         maybe("budget: { "
-                                + pick("month: 12 MiB", "day: 4 MiB", "day: 6 MiB, month: 20 MiB", "month: 0.0004 USD")
+                                + pick("month: 12 MiB", "day: 4 MiB", "day: 6 MiB, month: 20 MiB", "month: 0.04 USD")
                                 + " }"),
                         maybe("minStay: 15d"),
                         maybe(pick("protect: { history: 12d }", "protect: { target: cold, every: 1h, history: 10d }")),
