@@ -158,6 +158,11 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return rules.stream().anyMatch(Rule::retains);
     }
 
+    /** Whether a lock that one rule sets can change what the others say. */
+    public boolean asksForOwnLocks() {
+        return retains() && asksForLocks();
+    }
+
     /** The lock that a rule wants for one version. */
     public record Retained(String rule, Action.Retain then, Instant until) {}
 

@@ -90,8 +90,9 @@ class PolicyAuthorTest {
     void aRollbackBringsBackOnlyWhatTheEarlierVersionKeepsLocal() throws Exception {
         done("policy apply --yes " + policy("own", "default", "raw", OLDER.formatted(300)));
         assertThat(run("policy rollback own").err()).contains("no earlier version");
-        done("policy apply --yes " + policy("own", "default", "raw", 
-                "{ name: kept, when: object.key == \"100\", then: { tier: cold, keep: { local: 30d } } }, " + OLDER.formatted(30)));
+        done("policy apply --yes " + policy("own", "default", "raw",
+                "{ name: kept, when: object.key == \"100\", then: { tier: cold, keep: { local: 30d } } }, "
+                        + OLDER.formatted(30)));
         assertThat(done("policy run own --at +1d --wait")).contains("2 released");
         assertThat(tiered()).containsExactly("100", "200", "400");
         done("target prices set cold --storage 0.01 --download 1000");

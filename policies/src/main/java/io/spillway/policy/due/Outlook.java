@@ -35,13 +35,30 @@ public final class Outlook {
     }
 
     public static Outlook of(Policy policy, Facts facts) {
+        return of(policy, facts, Instants.NONE);
+    }
+
+    /** The outlook with the locks that the policy's own runs set from an instant on. */
+    public static Outlook locking(Policy policy, Facts facts, Instant from) {
+        Instants locks = Instants.NONE;
+        for (Rule rule : policy.rules()) {
+            if (rule.then() instanceof Action.Retain retain && rule.judges(facts.place())) {
+                locks = locks.or(TruthOverTime.of(rule.when(), facts).whenTrue().at(from)
+                        .flatMap(span -> retain.until(facts).map(until -> Instants.between(span.from(), until)))
+                        .orElse(Instants.NONE));
+            }
+        }
+        return of(policy, facts, locks);
+    }
+
+    private static Outlook of(Policy policy, Facts facts, Instants locks) {
         Instants free = Instants.ALL;
         Instants retained = Instants.NONE;
         List<Reign> reigns = new ArrayList<>();
         // A stable sort: the order of the file stays among rules of one kind.
         for (Rule rule : policy.rules().stream().filter(rule -> rule.judges(facts.place())).sorted(Comparator.comparing(
                 Rule::precedence)).toList()) {
-            Instants matching = TruthOverTime.of(rule.when(), facts).whenTrue();
+            Instants matching = TruthOverTime.of(rule.when(), facts, rule.retains() ? Instants.NONE : locks).whenTrue();
             if (rule.then() instanceof Action.Retain retain) {
                 retained = retained
                         .or(matching.and(Instants.between(Instant.MIN, retain.until(facts).orElse(Instant.MIN))));

@@ -131,11 +131,15 @@ public final class Outlooks {
 
         /** The outlook of such an object if it is written at this instant, and never read, and its folder is left alone from then on. */
         public Outlook written(Instant instant) {
+            return Outlook.of(policy, factsIfWritten(instant));
+        }
+
+        public Facts factsIfWritten(Instant instant) {
             Map<Integer, Folder> folders = new HashMap<>(example.folders());
             folders.replaceAll((_, folder) -> new Folder(folder.prefix(), folder.size(), instant, instant));
-            return Outlook.of(policy, new Facts(example.account(), example.container(), example.key(), example.size(),
+            return new Facts(example.account(), example.container(), example.key(), example.size(),
                     instant, null, example.tags()).withLockedUntil(example.lockedUntil())
-                    .withMetadata(example.metadata()).withFolders(folders));
+                    .withMetadata(example.metadata()).withFolders(folders);
         }
     }
 }

@@ -15,7 +15,12 @@ import io.spillway.policy.predicate.Relation;
 record TruthOverTime(Instants whenTrue, Instants whenFalse) {
 
     static TruthOverTime of(Predicate predicate, Facts facts) {
-        return predicate.accept(new Visitor(facts));
+        return of(predicate, facts, Instants.NONE);
+    }
+
+    /** @param locks when the object is locked besides what its facts say */
+    static TruthOverTime of(Predicate predicate, Facts facts, Instants locks) {
+        return predicate.accept(new Visitor(facts, locks));
     }
 
     private static TruthOverTime constant(Truth truth) {
@@ -38,7 +43,7 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
         return new TruthOverTime(/* whenTrue= */ whenFalse, /* whenFalse= */ whenTrue);
     }
 
-    private record Visitor(Facts facts) implements PredicateVisitor<TruthOverTime> {
+    private record Visitor(Facts facts, Instants locks) implements PredicateVisitor<TruthOverTime> {
         @Override
         public TruthOverTime constant(Predicate.Constant node) {
             return timeless(node);
@@ -140,7 +145,7 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
             if (until == null) {
                 return TruthOverTime.constant(Truth.UNKNOWN);
             }
-            Instants locked = Instants.between(Instant.MIN, until);
+            Instants locked = Instants.between(Instant.MIN, until).or(locks);
             return new TruthOverTime(locked, locked.complement());
         }
 

@@ -119,6 +119,11 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
                 folders);
     }
 
+    /** Keeps a lock that lasts longer. */
+    public Facts lockedAtLeastUntil(Instant instant) {
+        return lockedUntil != null && lockedUntil.isAfter(instant) ? this : withLockedUntil(instant);
+    }
+
     public Facts withMtime(@Nullable Instant instant) {
         return new Facts(account, container, key, size, created, lastRead, tags, lockedUntil, place, instant, metadata,
                 reads, folders);

@@ -35,6 +35,7 @@ final class Timelines {
     private final Optional<PolicyVersion> pressed;
     private final Ticks ticks;
     private final boolean judgesOld;
+    private final boolean ownLocks;
     private final Map<String, Integer> positions = new HashMap<>();
     /** Of the key at hand, the nearest first. */
     private final Deque<Newer> newer = new ArrayDeque<>();
@@ -48,6 +49,7 @@ final class Timelines {
         this.pressed = conditions.pressed().filter(next -> !next.equals(policy))
                 .map(next -> new PolicyVersion(next, 0));
         this.ticks = ticks;
+        this.ownLocks = policy.asksForOwnLocks();
         this.judgesOld = policy.judgesOld(false);
         policy.rules().forEach(rule -> positions.put(rule.name(), positions.size()));
     }
@@ -66,19 +68,33 @@ final class Timelines {
         List<Step> steps = new ArrayList<>(4);
         steps.add(new Step(born, Kind.DECIDES, Timeline.NO_RULE));
         if (version.facts().place().isCurrent()) {
-            current(version, expected ? alike.written(version.created()).terms() : alike.terms(version.facts()), born,
-                    steps);
+            current(version, expected
+                    ? terms(version, alike.factsIfWritten(version.created()))
+                    : ownLocks ? terms(version, version.facts()) : alike.terms(version.facts()), born, steps);
         } else {
             noncurrent(version, steps);
         }
         return new Timeline(steps);
     }
 
+    /** Only a versioned bucket can have object lock. */
+    private List<Outlook.Term> terms(Version version, Facts facts) {
+        return (ownLocks && version.versioned()
+                ? Outlook.locking(policy, facts, ticks.at(0))
+                : Outlook.of(policy, facts)).terms();
+    }
+
+    private boolean isHeldAsItIs(Version version, int tick) {
+        return Evaluator.evaluate(new PolicyVersion(policy, 0), version.facts(), ticks.at(tick)).action()
+                .filter(Action.Hold.class::isInstance).isPresent();
+    }
+
     private void current(Version version, List<Outlook.Term> terms, int born, List<Step> steps) {
         Facts facts = version.facts();
         int from = born;
         if (born == 0 && pressed.isPresent()
-                && Evaluator.evaluate(pressed.get(), facts, ticks.at(0)) instanceof Verdict.Apply verdict
+                && Evaluator.evaluate(pressed.get(), afterFirstRun(version),
+                        ticks.at(0)) instanceof Verdict.Apply verdict
                 && positions.containsKey(verdict.rule())
                 && policy.rules().get(position(verdict.rule())).pressure() != null) {
             from = 1;
@@ -91,9 +107,14 @@ final class Timelines {
             int hidden = steps.getLast().tick();
             // The marker is written a moment after its run began.
             Place behind = new Place(2, ticks.at(hidden).plusMillis(1), false);
-            follow(version, Outlook.of(policy, facts.withPlace(behind)).terms(), Kind.DELETES, hidden + 1,
+            follow(version, terms(version, facts.withPlace(behind)), Kind.DELETES, hidden + 1,
                     ticks.count(), steps);
         }
+    }
+
+    private Facts afterFirstRun(Version version) {
+        return policy.lock(version.facts(), ticks.at(0)).filter(_ -> version.versioned())
+                .map(lock -> version.facts().lockedAtLeastUntil(lock.until())).orElse(version.facts());
     }
 
     private void noncurrent(Version version, List<Step> steps) {
@@ -110,7 +131,7 @@ final class Timelines {
                 until = other.gone > from ? Math.min(until, other.gone) : until;
             }
             Facts facts = version.facts().withPlace(new Place(Math.max(2, number), replaced, now.marker()));
-            follow(version, Outlook.of(policy, facts).terms(), Kind.DELETES, from, until, steps);
+            follow(version, terms(version, facts), Kind.DELETES, from, until, steps);
             from = until;
         }
         newer.addFirst(
@@ -126,6 +147,10 @@ final class Timelines {
         for (Outlook.Term term : terms) {
             int begin = Math.max(from, ticks.from(term.from()));
             int end = Math.min(until, ticks.from(term.until()));
+            if (ownLocks && begin < end && term.rule().isHold() && !isHeldAsItIs(version, begin)) {
+                // Protection copies a version before its first run locks it.
+                begin = Math.max(begin, ticks.run(steps.getFirst().tick()) + 1);
+            }
             if (begin >= end) {
                 continue;
             }

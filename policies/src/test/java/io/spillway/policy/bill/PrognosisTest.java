@@ -114,6 +114,18 @@ class PrognosisTest {
     }
 
     @Test
+    void aHoldOnLocksSeesThePolicysOwnLockButProtectionComesFirst() {
+        String rules = MOVE
+                + """
+
+                        - { name: held, when: object.locked, then: { hold: {} } }
+                        - { name: lock, when: 'true', then: { retain: { mode: governance, until: object.created + days(251) } } }""";
+
+        assertThat(Stream.of(rules, "protect: { target: cold }" + rules).map(body -> bill(body, 4, FAST, Instant.MIN)
+                .total().months().stream().filter(month -> month.amount() > 22).count())).containsExactly(7L, 12L);
+    }
+
+    @Test
     void aBudgetInAnotherCurrencyMovesNothing() {
         Bill bill = bill("budget: { month: 10 EUR }" + MOVE, 4, FAST, Instant.MIN);
 

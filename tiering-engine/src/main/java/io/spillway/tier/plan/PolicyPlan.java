@@ -270,11 +270,17 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     private Optional<Effect> effect(ContainerEntry container, Facts facts, Candidate candidate, Optional<Intent> open,
-            NextRun.Pass pass) {
+            NextRun.Pass pass) throws ObjectStoreException {
+        Optional<Policy.Retained> lock = to.flatMap(version -> version.policy().retention(facts, instant))
+                .filter(wanted -> governs(to, container) && Retainer.isDue(candidate, wanted, instant));
+        Facts locked = lock.isPresent() && to.orElseThrow().policy().asksForLocks()
+                && candidates.hasObjectLock(container.ref())
+                        ? facts.lockedAtLeastUntil(lock.get().until())
+                        : facts;
         Optional<Action> before = action(from, container, facts);
         Optional<Action> then = action(to, container, facts);
         Optional<Due> moves = governs(to, container)
-                ? next(facts, candidate, pass)
+                ? next(locked, candidate, pass)
                         .filter(due -> isToMove(candidate, due.then()))
                         .flatMap(due -> afterRelease(due, candidate, open))
                         .map(due -> isLocked(facts, candidate, due)
@@ -289,9 +295,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
                 && before.filter(Action.Hold.class::isInstance).isPresent()
                 && then.filter(Action.Hold.class::isInstance).isEmpty();
         boolean moveEnds = facts.place().isCurrent() && open.isPresent()
-                && isGivenUp(container, candidate, facts, open.get());
-        Optional<Policy.Retained> lock = to.flatMap(version -> version.policy().retention(facts, instant))
-                .filter(wanted -> governs(to, container) && Retainer.isDue(candidate, wanted, instant));
+                && isGivenUp(container, candidate, locked, open.get());
         return moves.isEmpty() && lock.isEmpty() && !holdEnds && !moveEnds
                 ? Optional.empty()
                 : Optional.of(new Effect(container.name(), candidate.generation().key(),

@@ -55,7 +55,7 @@ final class RecallJobText {
         job.problem().ifPresent(problem -> add(lines, "problem", problem));
         job.found().forEach((target, amount) -> add(lines, TARGET + target,
                 amount.objects() + " " + amount.bytes() + " " + amount.remoteObjects()
- + (amount.localObjects() == 0 ? "" : " " + amount.localObjects() + " " + amount.localBytes())));
+                        + (amount.localObjects() == 0 ? "" : " " + amount.localObjects() + " " + amount.localBytes())));
         job.cursor().at().ifPresent(place -> {
             add(lines, "at.bucket", place.bucket());
             add(lines, "at.container", place.container());
@@ -94,7 +94,8 @@ final class RecallJobText {
                 String[] numbers = value.split(" ", -1);
                 found.put(name.substring(TARGET.length()), new Amount(Long.parseLong(numbers[0]),
                         Long.parseLong(numbers[1]), Double.parseDouble(numbers[2]),
- numbers.length > 3 ? Long.parseLong(numbers[3]) : 0, numbers.length > 3 ? Long.parseLong(numbers[4]) : 0));
+                        numbers.length > 3 ? Long.parseLong(numbers[3]) : 0,
+                        numbers.length > 3 ? Long.parseLong(numbers[4]) : 0));
             }
         });
         return new RecallJob(id, selection, Instant.parse(get(values, "stays")),

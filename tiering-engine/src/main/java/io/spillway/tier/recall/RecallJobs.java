@@ -175,8 +175,8 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         for (Found object : page.objects()) {
             long length = object.generation().length();
             found.merge(object.target(), object.local() && levels.current().isAtLeast(FormatLevel.V25)
- ? new Amount(1, length, 0, 1, length)
- : new Amount(1, length, share(length, packs.apply(object.target()))),
+                    ? new Amount(1, length, 0, 1, length)
+                    : new Amount(1, length, share(length, packs.apply(object.target()))),
                     Amount::plus);
         }
         RecallJob counted = job.found(found, job.staying() + page.staying().size());

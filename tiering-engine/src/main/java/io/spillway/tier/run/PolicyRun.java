@@ -75,6 +75,8 @@ public final class PolicyRun {
     /** Whether something of the container at hand was not looked at or not planned, so that the next run has to. */
     private boolean owing;
     private Optional<Retainer> retainer = Optional.empty();
+    /** Whether rules ask for the locks that this run sets in the container at hand. */
+    private boolean ownLocks;
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
             Spending.Allowance allowance, Expirer expirer, RunCourse course) {
@@ -135,6 +137,7 @@ public final class PolicyRun {
             stored.enter();
             expirer.enter();
             retainer = expirer.retainer(container);
+            ownLocks = request.policy().policy().asksForOwnLocks() && candidates.hasObjectLock(container.ref());
             var folders = FolderFacts.at(request.instant(), candidates, container, request.policy().policy());
             // First, so that what expires now is not judged once more as an old version.
             if (request.policy().policy().judgesOld(since.isEmpty())) {
@@ -301,8 +304,10 @@ public final class PolicyRun {
     }
 
     /** Counts the object, and answers what is to be planned for it. */
-    private Optional<Wanted> object(Facts facts, Candidate candidate) {
-        retainer.ifPresent(locks -> locks.add(candidate, facts, this::tally));
+    private Optional<Wanted> object(Facts before, Candidate candidate) {
+        retainer.ifPresent(locks -> locks.add(candidate, before, this::tally));
+        // A move that the new lock forbids would be uploaded, and only then given up.
+        Facts facts = ownLocks ? retainer.orElseThrow().locked(candidate, before) : before;
         Verdict verdict = Evaluator.evaluate(request.policy(), facts, request.instant());
         if (isLeftAlone(verdict, facts)) {
             return Optional.empty();

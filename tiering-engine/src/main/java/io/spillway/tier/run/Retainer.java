@@ -56,6 +56,13 @@ public final class Retainer {
         });
     }
 
+    /** The facts of a version once the run has locked it. */
+    Facts locked(Candidate version, Facts facts) {
+        Instant now = time.instant();
+        return policy.lock(facts, now).filter(wanted -> isDue(version, wanted, now))
+                .map(wanted -> facts.lockedAtLeastUntil(wanted.until())).orElse(facts);
+    }
+
     /** Whether a run changes the version's lock. It never weakens one, and never makes one stricter or longer than the rule says. */
     public static boolean isDue(Candidate version, Policy.Retained wanted, Instant now) {
         Retention retention = retention(wanted);

@@ -4,14 +4,24 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
 import io.spillway.cluster.api.transition.Expiry.Expired;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Terms;
+import io.spillway.tier.node.BytesSource;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.plan.NextRun;
@@ -87,6 +97,29 @@ class PlanAndRunTest extends EngineScenario {
         List<String> planned = dueNow(plan);
         assertThat(run(next).rules().getFirst().planned()).isEqualTo(11);
         assertThat(expired()).containsExactlyElementsOf(planned);
+    }
+
+    /** The rule cannot lock {@code k}, whose bucket has no object lock. */
+    @Test
+    void aHoldOnLocksKeepsWhatTheSameRunLocks() throws Exception {
+        var records = new ContainerName("raw-records");
+        node.cluster().store().createLockingContainer(node.context(), records, Optional.empty());
+        var _ = node.cluster().store().put(node.context(),
+                new PutRequest(records, new ObjectKey("deed"), new ObjectAttributes(Map.of(), Map.of()), Tags.NONE,
+                        Set.of(), Optional.empty(), WriteCondition.ALWAYS, ObjectLock.NONE),
+                new BytesSource(BYTES));
+        node.clock().advance(Duration.ofDays(31));
+        PolicyVersion next = version(2, 100,
+                """
+                        - { name: old, when: 'object.age > days(30)', then: { tier: cold } }
+                          - { name: held, when: object.locked, then: { hold: {} } }
+                          - { name: lock, when: 'true', then: { retain: { mode: governance, until: object.created + years(1) } } }""");
+        Found found = find(plan(next, now()));
+
+        assertThat(run(next).rules()).extracting(rule -> rule.rule() + " " + rule.planned()).contains("old 1",
+                "lock 1");
+        assertThat(node.candidate("k").intended()).isTrue();
+        assertThat(found.rules().get("old").now().objects()).isEqualTo(1);
     }
 
     @Test

@@ -146,9 +146,14 @@ class PlanBillAndRunTest {
 
     /** Reads a budget's dollars as cents: no amount that a policy can state would hold back so few bytes. */
     private static PolicyVersion inCents(Policy policy) {
-        var budget = new Budget(policy.budget().limits().stream().map(limit -> limit.currency().isEmpty() ? limit
-                : new Budget.Limit(limit.period(), limit.most() / 100, limit.currency(), limit.written())).toList(), policy.budget().zone());
-        return new PolicyVersion(new Policy(policy.name(), policy.applies(), policy.replicate(), policy.strict(), policy.run(), policy.window(), budget, policy.minStay(), policy.brake(), policy.protect(), policy.rules()), 1);
+        var budget = new Budget(policy.budget().limits().stream().map(limit -> limit.currency().isEmpty()
+                ? limit
+                : new Budget.Limit(limit.period(), limit.most() / 100, limit.currency(), limit.written())).toList(),
+                policy.budget().zone());
+        return new PolicyVersion(
+                new Policy(policy.name(), policy.applies(), policy.replicate(), policy.strict(), policy.run(),
+                        policy.window(), budget, policy.minStay(), policy.brake(), policy.protect(), policy.rules()),
+                1);
     }
 
     private static String near(SoftAssertions softly, String what, double estimated, double counted) {

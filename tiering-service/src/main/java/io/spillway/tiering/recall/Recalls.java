@@ -151,8 +151,9 @@ public final class Recalls {
         Amount read = amount.released();
         Recall recall = tariff.get().recalling(read.objects(), read.remoteObjects(), read.bytes(),
                 speed.name().toLowerCase(Locale.ROOT));
-        return new Estimate(target, amount.objects(), amount.bytes(), restores, read.objects() == 0 ? 0 : recall.hours(),
- recall.cost().amount(),
+        return new Estimate(target, amount.objects(), amount.bytes(), restores,
+                read.objects() == 0 ? 0 : recall.hours(),
+                recall.cost().amount(),
                 recall.cost().complete(), tariff.get().book().currency(), tariff.get().least().days(),
                 tariff.get().early((double) amount.bytes()).amount(), download(target, amount));
     }
