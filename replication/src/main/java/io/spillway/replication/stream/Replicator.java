@@ -1,5 +1,6 @@
 package io.spillway.replication.stream;
 
+import io.spillway.cluster.api.schedule.Hardware;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +57,7 @@ public final class Replicator implements AutoCloseable {
     private static final Duration MENDING = Duration.ofSeconds(5);
     /** What could not be sent for so long will not be, and holds up no hand-over. */
     private static final Duration HOPELESS = Duration.ofSeconds(60);
-    private static final int BUCKETS_AT_ONCE = 4;
+    private static final int BUCKETS_AT_ONCE = Hardware.here().scale(4, 16, 128);
     private static final int PAGE = 1000;
 
     private final SiteContext members;

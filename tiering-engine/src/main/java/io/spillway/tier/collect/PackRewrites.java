@@ -1,5 +1,6 @@
 package io.spillway.tier.collect;
 
+import io.spillway.cluster.api.schedule.Hardware;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,8 +28,8 @@ import io.spillway.tier.target.Target;
  * earlier if it costs less than to keep them.
  */
 public final class PackRewrites {
-    /** Each holds a pack in memory. There are two, for one may hang. */
-    private static final int AT_ONCE = 2;
+    /** Each holds a pack in memory. There are at least two, for one may hang. */
+    private static final int AT_ONCE = Hardware.here().scale(2, 8, 1024);
     /** So all early rewrites of an object's packs together move less than the first pack had. */
     private static final double MOST_ALIVE = 0.5;
     /** Room on a disk is worth something, and its requests nothing. */

@@ -1,5 +1,6 @@
 package io.spillway.tier.plan;
 
+import io.spillway.cluster.api.schedule.Hardware;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,8 +41,8 @@ import io.spillway.tier.run.GovernedContainers;
  * @param covers the buckets
  */
 public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers, Policy policy, Terms terms) {
-    /** A container's file has two readers. */
-    private static final int MOST_THREADS = 2;
+    /** Each has a simulation of its own, and takes one of a bucket's readers. */
+    private static final int MOST_THREADS = Hardware.here().scale(2, 8, 512);
     /** The bill of fewer objects is there before somebody could have read an estimate. */
     private static final long QUICK = 200_000;
     private static final int SAMPLE = 50_000;

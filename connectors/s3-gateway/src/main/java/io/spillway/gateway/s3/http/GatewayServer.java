@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3.http;
 
+import io.spillway.cluster.api.schedule.Hardware;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -61,11 +62,11 @@ import io.spillway.gateway.s3.request.RequestHead;
 /** The listening socket and its connections. */
 public final class GatewayServer implements AutoCloseable {
     /** Event loops only move bytes: a few serve many connections. */
-    private static final int MAX_EVENT_LOOPS = 8;
+    private static final int MAX_EVENT_LOOPS = Hardware.here().scale(8, 32, 64);
     private static final int PAGE = 8192;
     /** 8 KiB << 9 = 4 MiB: what the allocator takes from the system at a time. */
     private static final int CHUNK_ORDER = 9;
-    private static final int ARENAS = 2;
+    private static final int ARENAS = Hardware.here().scale(2, 32, 128);
     private static final int BACKLOG = 1024;
 
     /** What stands behind the network. */

@@ -187,7 +187,8 @@ public final class ContainerFiles implements AutoCloseable {
             throw new VolumeFailedException("the metadata store of this node is closed", new IOException("closed"));
         }
         if (!open.containsKey(ref) && open.size() >= most) {
-            closeCold(1);
+            // Concurrent callers may have closed the same file, and opened one each.
+            closeCold(open.size() - most + 1);
         }
         try {
             Open entry = open.compute(ref, (_, present) -> {

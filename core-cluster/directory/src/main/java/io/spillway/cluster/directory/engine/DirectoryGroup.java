@@ -113,13 +113,13 @@ final class DirectoryGroup implements AutoCloseable {
                     return true;
                 });
             }
-            GroupApplier applier = new GroupApplier(files, room, repairs);
+            GroupApplier applier = new GroupApplier(files, room, repairs, FileWorkers.of(settings));
             ReplicatedLog log = ReplicatedLog.open(settings.folder().resolve("raft"), settings.log(), applier,
                     others.<Membership>map(all -> all.self().membership()).orElseGet(Membership.Alone::new),
                     catchUp::fallenBehind);
             applier.replayed();
             GroupTime time = new GroupTime(clock, ticks, applier::time, files.index().passed());
-            Flusher flusher = new Flusher(files, room, applier, log, time, settings.flushEvery());
+            Flusher flusher = new Flusher(files, room, applier, log, time, settings);
             flusher.start();
             return new Running(files, applier, log, flusher, time);
         } catch (IOException | RuntimeException e) {
@@ -301,7 +301,7 @@ final class DirectoryGroup implements AutoCloseable {
         // The files stay open, so reads go on.
         ReplicatedLog log = ReplicatedLog.open(raft, settings.log(), alone.applier, member.membership(),
                 catchUp::fallenBehind);
-        Flusher flusher = new Flusher(alone.files, room, alone.applier, log, alone.time, settings.flushEvery());
+        Flusher flusher = new Flusher(alone.files, room, alone.applier, log, alone.time, settings);
         flusher.start();
         running = new Running(alone.files, alone.applier, log, flusher, alone.time);
         catchUp.awaitOthers(() -> false);

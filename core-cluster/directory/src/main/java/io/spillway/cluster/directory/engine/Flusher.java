@@ -37,6 +37,7 @@ final class Flusher implements AutoCloseable {
     private final ReplicatedLog log;
     private final GroupTime time;
     private final Duration every;
+    private final FileWorkers workers;
     private final ReentrantLock oneAtATime = new ReentrantLock();
     private final Semaphore hurry = new Semaphore(0);
     /** When each lease on the log expires, by holder: one for each copy in progress. */
@@ -45,13 +46,14 @@ final class Flusher implements AutoCloseable {
     private volatile boolean stopped;
 
     Flusher(GroupFiles files, DirectoryRoom room, GroupApplier applier, ReplicatedLog log, GroupTime time,
-            Duration every) {
+            DirectorySettings settings) {
         this.files = files;
         this.room = room;
         this.applier = applier;
         this.log = log;
         this.time = time;
-        this.every = every;
+        this.every = settings.flushEvery();
+        this.workers = FileWorkers.of(settings);
         this.thread = Thread.ofPlatform().name("directory-flusher").daemon(true).unstarted(this::run);
     }
 
@@ -134,14 +136,14 @@ final class Flusher implements AutoCloseable {
                 removeDropped(log.durable().index());
             }
             files.containers().closeAhead(room.forBytes());
-            for (ContainerFile file : files.containers().unflushed()) {
+            workers.forEach(files.containers().unflushed(), file -> {
                 try {
                     files.containers().flush(file);
                 } catch (DamagedFileException e) {
                     // That container alone is out of use; what of it is not durable yet holds the log.
                     LOG.error("a bucket's file cannot be flushed: {}", e.getMessage());
                 }
-            }
+            });
             files.index().noteTime(applier.time(), time.passed(), applied.index());
             ownFiles().filter(LoggedFile::wantsFlush).forEach(file -> {
                 file.flush();

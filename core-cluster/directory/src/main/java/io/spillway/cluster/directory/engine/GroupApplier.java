@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies entries of the log: the operations of one container in one transaction of its file, those of the namespace in
- * one of theirs. A damaged file refuses its own operations and no others. A full disk stops everything until there is
+ * one of theirs. No operation touches another container's file, so the containers of an entry are applied in parallel.
+ * A damaged file refuses its own operations and no others. A full disk stops everything until there is
  * room, and a failed volume until the next start, since an entry must not be passed over.
  */
 final class GroupApplier implements BatchApplier {
@@ -54,6 +54,7 @@ final class GroupApplier implements BatchApplier {
 
     private final GroupFiles files;
     private final DirectoryRoom room;
+    private final FileWorkers workers;
     /** First index of each term met since the start; a term ends with an election, so there are few. */
     private final NavigableMap<Long, Long> terms = new ConcurrentSkipListMap<>();
     private final Object arrival = new Object();
@@ -87,7 +88,8 @@ final class GroupApplier implements BatchApplier {
         boolean isElsewhere(ContainerRef container);
     }
 
-    GroupApplier(GroupFiles files, DirectoryRoom room, Damages damages) {
+    GroupApplier(GroupFiles files, DirectoryRoom room, Damages damages, FileWorkers workers) {
+        this.workers = workers;
         this.damages = damages;
         this.files = files;
         this.room = room;
@@ -269,9 +271,11 @@ final class GroupApplier implements BatchApplier {
                 registryChanges++;
             }
         }
-        Map<ContainerRef, ContainerWork> works = new HashMap<>();
-        byContainer.forEach((ref, indexes) -> scatter(outcomes, indexes,
-                applyToContainer(position, ref, pick(operations, indexes), works)));
+        Map<ContainerRef, ContainerWork> works = new ConcurrentHashMap<>();
+        // Incoming buckets share the name of a temporary file.
+        boolean moves = operations.stream().anyMatch(operation -> operation.command() instanceof FileCommand.Handoff);
+        (moves ? FileWorkers.SERIAL : workers).forEach(byContainer.entrySet(), bucket -> scatter(outcomes, bucket.getValue(),
+                applyToContainer(position, bucket.getKey(), pick(operations, bucket.getValue()), works)));
         files.index().update(position, works);
         synchronized (arrival) {
             // A log that was opened again brings entries that are in the files.

@@ -2,49 +2,77 @@ package io.spillway.cluster.directory.raft;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
-
 /**
- * Group commit: while one entry is on its way to the disk, those who come meanwhile gather for the next, and then share
- * its sync. One entry is under way at a time.
+ * Pipelined group commit: operations that arrive together share an entry and its sync, and one entry is replicated while another is
+ * applied. Operations enter the log in the order of their arrival.
+ *
+ * <p>Each entry costs CPU time on every member. So an entry joins those in flight only when it is full, or has its {@link #share} of the
+ * active writers.
  */
 final class Batcher implements AutoCloseable {
-    /** Proposes an entry and waits for the answers to its operations. */
     interface EntryWriter {
-        List<byte[]> write(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException;
+        /** Appends an entry behind all earlier ones. An entry whose future fails may be retried; one for which this throws is not. */
+        CompletableFuture<List<byte[]>> append(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException;
     }
 
+    /** One for each stage: sending, syncing, acknowledging and applying. */
+    static final int MAX_IN_FLIGHT = 4;
+    /** With this many cores, a single operation is worth an entry of its own. */
+    private static final int AMPLE_CORES = 64;
     /** By so much a wait may last longer than its caller asked for. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    /** Ratis is ready again in well under this after it stepped down. */
+    static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
     private final ReplicatedLogSettings settings;
     private final EntryWriter writer;
+    private final Duration maxLinger;
     private final BlockingQueue<Proposal> waiting;
-    /** Those of the entry that is under way, and the one that did not fit into it. */
-    private volatile List<Proposal> taken = List.of();
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final Deque<Entry> inFlight = new ConcurrentLinkedDeque<>();
     private final Thread thread;
     private volatile boolean closed;
-    private final Duration maxLinger;
-    /**
-     * The writers that were active when the last entry ended. The next entry waits for as many, but no longer than the last one took. A single
-     * writer never waits.
-     */
-    private int expected;
+    /** The number of waiting operations that is worth waking the thread. */
+    private volatile int wanted = 1;
+    /** The writers that were active when the last entry ended. An idle log waits for them, but no longer than that entry took. */
+    private int active = 1;
     private long lingerUntil = System.nanoTime();
 
-    /** @param maxLinger the longest that an entry waits for more operations */
+    private static final class Entry {
+        final List<Proposal> batch;
+        final long begun = System.nanoTime();
+        CompletableFuture<List<byte[]>> answers = new CompletableFuture<>();
+
+        Entry(List<Proposal> batch) {
+            this.batch = batch;
+        }
+
+        void fail(Throwable cause) {
+            batch.forEach(proposal -> proposal.answer().completeExceptionally(cause));
+        }
+    }
+
+    /** @param maxLinger the longest that an idle log waits for more operations */
     Batcher(ReplicatedLogSettings settings, EntryWriter writer, Duration maxLinger) {
         this.maxLinger = maxLinger;
         this.settings = settings;
         this.writer = writer;
         this.waiting = new ArrayBlockingQueue<>(settings.maxWaiting());
-        this.thread = Thread.ofPlatform().name("directory-log-batcher").daemon().start(this::run);
+        this.thread = Thread.ofPlatform().name("directory-log-batcher").daemon().unstarted(this::run);
+        thread.start();
         Thread.ofVirtual().name("directory-log-deadlines").start(this::endWaits);
     }
 
@@ -53,7 +81,7 @@ final class Batcher implements AutoCloseable {
         try {
             while (!thread.join(LOOK_EVERY)) {
                 long now = System.nanoTime();
-                Stream.concat(taken.stream(), waiting.stream()).filter(proposal -> now - proposal.deadline() >= 0)
+                unanswered().filter(proposal -> now - proposal.deadline() >= 0)
                         .forEach(proposal -> proposal.answer().completeExceptionally(
                                 new ProposalOutcomeUnknown("the Raft log gave no answer in time")));
             }
@@ -62,83 +90,130 @@ final class Batcher implements AutoCloseable {
         }
     }
 
+    private Stream<Proposal> unanswered() {
+        return Stream.concat(inFlight.stream().flatMap(entry -> entry.batch.stream()), waiting.stream());
+    }
+
     void submit(Proposal proposal) throws ProposalRefused {
-        int size = Frame.emptySize() + Frame.sizeOf(proposal.operation());
-        if (size > settings.maxEntryBytes()) {
+        int size = Frame.sizeOf(proposal.operation());
+        if (Frame.emptySize() + size > settings.maxEntryBytes()) {
             throw new ProposalRefused("an operation of " + proposal.operation().length
                     + " bytes does not fit a log entry of " + settings.maxEntryBytes() + "; stage it in pieces");
         }
-        if (closed) {
-            throw new ProposalRefused("the Raft log is closed");
+        synchronized (this) {
+            if (closed) {
+                throw new ProposalRefused("the Raft log is closed");
+            }
+            if (!waiting.offer(proposal)) {
+                throw new ProposalRefused(
+                        settings.maxWaiting() + " operations wait for the Raft log already; try again later");
+            }
         }
-        if (!waiting.offer(proposal)) {
-            throw new ProposalRefused(
-                    settings.maxWaiting() + " operations wait for the Raft log already; try again later");
+        waitingBytes.addAndGet(size);
+        if (hasBatch()) {
+            LockSupport.unpark(thread);
         }
-        if (closed && waiting.remove(proposal)) {
-            throw new ProposalRefused("the Raft log is closed");
-        }
+    }
+
+    private boolean hasBatch() {
+        return waiting.size() >= wanted || Frame.emptySize() + waitingBytes.get() > settings.maxEntryBytes();
+    }
+
+    /** The operations of an entry that overlaps others. With fewer than four cores, the active writers are not split. */
+    private int share() {
+        int stages = Math.clamp(settings.cores() / 2, 1, MAX_IN_FLIGHT);
+        return Math.min(Math.max(Math.ceilDiv(active, stages), AMPLE_CORES / settings.cores()), settings.maxBatch());
     }
 
     private void run() {
-        Proposal carried = null;
-        while (!closed || carried != null || !waiting.isEmpty()) {
-            try {
-                Proposal first = carried != null ? carried : waiting.poll(100, TimeUnit.MILLISECONDS);
-                carried = first == null ? null : writeBatch(first);
-            } catch (InterruptedException _) {
-                // Only close interrupts; what waits is written first, since its callers still wait.
-                closed = true;
+        try {
+            while (!closed || !waiting.isEmpty() || !inFlight.isEmpty()) {
+                step();
             }
+        } catch (InterruptedException _) {
+            unanswered().forEach(proposal -> proposal.answer()
+                    .completeExceptionally(new ProposalOutcomeUnknown("the Raft log was closed meanwhile")));
         }
     }
 
-    /** Writes the first and whoever fits beside it; returns the one that no longer did. */
-    private @Nullable Proposal writeBatch(Proposal first) throws InterruptedException {
-        List<Proposal> batch = new ArrayList<>();
-        int size = Frame.emptySize();
-        Proposal next = first;
-        while (next != null && size + Frame.sizeOf(next.operation()) <= settings.maxEntryBytes()) {
-            batch.add(next);
-            size += Frame.sizeOf(next.operation());
-            next = batch.size() < settings.maxBatch() ? poll(batch.size()) : null;
+    private void step() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
-        taken = next == null ? batch : Stream.concat(batch.stream(), Stream.of(next)).toList();
-        try {
-            long begun = System.nanoTime();
-            List<byte[]> answers = writer.write(Frame.join(batch.stream().map(Proposal::operation).toList()));
-            long ended = System.nanoTime();
-            expected = batch.size() + waiting.size();
-            lingerUntil = ended + Math.min(ended - begun, maxLinger.toNanos());
-            for (int i = 0; i < batch.size(); i++) {
-                batch.get(i).answer().complete(answers.get(i));
+        Entry oldest = inFlight.peek();
+        long linger = oldest == null && !closed ? lingerUntil - System.nanoTime() : 0;
+        wanted = oldest == null ? Math.min(linger > 0 ? active : 1, share()) : share();
+        // Before the other conditions, since waiting for the queue's lock can swallow an unpark.
+        boolean hasBatch = hasBatch();
+        if (oldest != null && (oldest.answers.isDone() || isOverdue(oldest))) {
+            settle(oldest);
+        } else if (hasBatch && inFlight.size() < MAX_IN_FLIGHT) {
+            Entry next = new Entry(takeBatch());
+            inFlight.add(next);
+            append(next);
+        } else {
+            LockSupport.parkNanos(linger > 0 ? linger : LOOK_EVERY.toNanos());
+        }
+    }
+
+    private boolean isOverdue(Entry entry) {
+        return System.nanoTime() - entry.begun >= settings.retryFor().toNanos();
+    }
+
+    private List<Proposal> takeBatch() {
+        List<Proposal> batch = new ArrayList<>();
+        int size = 0;
+        for (Proposal next = waiting.peek(); next != null && batch.size() < settings.maxBatch(); next = waiting.peek()) {
+            if (Frame.emptySize() + size + Frame.sizeOf(next.operation()) > settings.maxEntryBytes()) {
+                break;
             }
+            size += Frame.sizeOf(next.operation());
+            batch.add(waiting.remove());
+        }
+        waitingBytes.addAndGet(-size);
+        return batch;
+    }
+
+    private void append(Entry entry) throws InterruptedException {
+        try {
+            entry.answers = writer.append(Frame.join(entry.batch.stream().map(Proposal::operation).toList()));
+            var _ = entry.answers.whenComplete((_, _) -> LockSupport.unpark(thread));
         } catch (ProposalOutcomeUnknown | RuntimeException | Error e) {
             // Without this thread, every proposal would wait forever.
-            batch.forEach(proposal -> proposal.answer().completeExceptionally(e));
-        } catch (InterruptedException e) {
-            batch.forEach(proposal -> proposal.answer()
-                    .completeExceptionally(new ProposalOutcomeUnknown("the Raft log was closed meanwhile")));
-            throw e;
-        } finally {
-            taken = next == null ? List.of() : List.of(next);
+            inFlight.remove(entry);
+            entry.fail(e);
         }
-        return next;
     }
 
-    private @Nullable Proposal poll(int gathered) {
+    private void settle(Entry oldest) throws InterruptedException {
         try {
-            return waiting.poll(gathered < expected ? lingerUntil - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return null;
+            List<byte[]> answers = oldest.answers.get(0, TimeUnit.NANOSECONDS);
+            long ended = System.nanoTime();
+            active = waiting.size();
+            inFlight.forEach(entry -> active += entry.batch.size());
+            lingerUntil = ended + Math.min(ended - oldest.begun, maxLinger.toNanos());
+            for (int i = 0; i < oldest.batch.size(); i++) {
+                oldest.batch.get(i).answer().complete(answers.get(i));
+            }
+        } catch (ExecutionException | TimeoutException | RuntimeException e) {
+            // Only the newest entry is retried: an older one would land behind its successors.
+            if (inFlight.size() == 1 && !isOverdue(oldest)) {
+                Thread.sleep(RETRY_PAUSE);
+                append(oldest);
+                return;
+            }
+            oldest.fail(new ProposalOutcomeUnknown("the Raft log did not confirm the write", e));
         }
+        inFlight.remove();
     }
 
     /** Lets what waits be written, within the bound of one entry's retries, and stops. */
     @Override
     public void close() {
-        closed = true;
+        synchronized (this) {
+            closed = true;
+        }
+        LockSupport.unpark(thread);
         try {
             if (!thread.join(settings.retryFor())) {
                 thread.interrupt();

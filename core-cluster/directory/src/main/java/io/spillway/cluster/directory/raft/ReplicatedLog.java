@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
+import java.util.concurrent.CompletionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,14 +55,9 @@ public final class ReplicatedLog implements AutoCloseable {
     private static final Duration HANDING_OVER = Duration.ofSeconds(3);
     private static final Duration CHANGE_LIMIT = Duration.ofSeconds(40);
     private static final Duration PURGE_LIMIT = Duration.ofSeconds(10);
-    /** Ratis is ready again in well under this after it stepped down. */
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
     /** Ratis stops its writer in well under this after it has closed the log. */
     private static final Duration WAKE_PAUSE = Duration.ofMillis(5);
-
-    /** Ratis keeps about 150 bytes of heap for each entry; the log may take a quarter of the heap. */
-    private static final long MOST_ENTRIES = Runtime.getRuntime().maxMemory() / 4 / 150;
 
     private final Path directory;
     private final LogRetention retention;
@@ -73,6 +69,7 @@ public final class ReplicatedLog implements AutoCloseable {
     private final Membership membership;
     private final Runnable fallenBehind;
     private final JointQuestion<RaftClientReply> current = new JointQuestion<>(this::askWhatIsCurrent);
+    private final SilentPeers silent = new SilentPeers();
     volatile RaftMember member;
     private long reopenedAt = System.nanoTime();
     private boolean closed;
@@ -86,7 +83,7 @@ public final class ReplicatedLog implements AutoCloseable {
         this.membership = membership;
         this.fallenBehind = fallenBehind;
         this.member = start();
-        this.batcher = new Batcher(settings, this::write,
+        this.batcher = new Batcher(settings, this::append,
                 membership instanceof Membership.Member ? LINGER : Duration.ZERO);
         if (membership instanceof Membership.Member) {
             Thread.ofVirtual().name("directory-log-watch").start(this::watch);
@@ -163,6 +160,8 @@ public final class ReplicatedLog implements AutoCloseable {
                 if (fault != null) {
                     last.close();
                     RaftMember _ = openAgain(last, fault);
+                } else {
+                    silent.check(last);
                 }
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
@@ -220,14 +219,19 @@ public final class ReplicatedLog implements AutoCloseable {
 
     /** The last entry that another member has stays, since the next append must name it. */
     private long purgeable(RaftMember running) throws IOException {
-        long index = retention.purgeable(running.machine().durable().index(), peers(), running.bytes(), mayGrow());
+        long durable = running.machine().durable().index();
+        long index = fitsHeap() ? retention.purgeable(durable, peers(), running.bytes(), applier.hasSpareSpace()) : durable;
         return membership instanceof Membership.Member ? index - 1 : index;
     }
 
     /** Whether disk and heap allow the log to be kept for another member. */
     public boolean mayGrow() throws IOException {
-        RaftLog log = member.division().getRaftLog();
-        return applier.hasSpareSpace() && appliedIndex() - log.getStartIndex() < MOST_ENTRIES;
+        return applier.hasSpareSpace() && fitsHeap();
+    }
+
+    private boolean fitsHeap() throws IOException {
+        long first = member.division().getRaftLog().getStartIndex();
+        return LogBudget.NODE.allows(client, first == RaftLog.INVALID_LOG_INDEX ? 0 : appliedIndex() - first);
     }
 
     /**
@@ -271,31 +275,23 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    private List<byte[]> write(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException {
-        long deadline = System.nanoTime() + settings.retryFor().toNanos();
-        @Nullable
-        Throwable last = null;
-        do {
-            try {
-                RaftMember running = running();
-                if (membership instanceof Membership.Member && !running.leads()) {
-                    throw new ProposalOutcomeUnknown("this node is not the leader", last);
-                }
-                RaftClientReply reply = running.server()
-                        .submitClientRequestAsync(request(entry, RaftClientRequest.writeRequestType()))
-                        .get(Math.max(1, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
-                if (reply.isSuccess()) {
-                    return Frame.split(reply.getMessage().getContent().asReadOnlyByteBuffer());
-                }
-                last = reply.getException();
-            } catch (ExecutionException e) {
-                last = e.getCause();
-            } catch (IOException | TimeoutException e) {
-                last = e;
-            }
-            Thread.sleep(RETRY_PAUSE);
-        } while (System.nanoTime() < deadline);
-        throw new ProposalOutcomeUnknown("the Raft log gave no answer in " + settings.retryFor(), last);
+    /** Ratis has given the entry its index when {@code submitClientRequestAsync} returns, so entries keep their order. */
+    private CompletableFuture<List<byte[]>> append(byte[] entry) throws ProposalOutcomeUnknown, InterruptedException {
+        RaftMember running = running();
+        if (membership instanceof Membership.Member && !running.leads()) {
+            throw new ProposalOutcomeUnknown("this node is not the leader");
+        }
+        try {
+            return running.server().submitClientRequestAsync(request(entry, RaftClientRequest.writeRequestType()))
+                    .thenApply(reply -> {
+                        if (!reply.isSuccess()) {
+                            throw new CompletionException(reply.getException());
+                        }
+                        return Frame.split(reply.getMessage().getContent().asReadOnlyByteBuffer());
+                    });
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /**
@@ -398,7 +394,7 @@ public final class ReplicatedLog implements AutoCloseable {
                 } catch (TimeoutException e) {
                     last = e;
                 }
-                Thread.sleep(RETRY_PAUSE);
+                Thread.sleep(Batcher.RETRY_PAUSE);
             } while (System.nanoTime() < end);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -411,7 +407,8 @@ public final class ReplicatedLog implements AutoCloseable {
         try {
             return member.server()
                     .submitClientRequestAsync(request(new byte[0], RaftClientRequest.readRequestType()))
-                    .orTimeout(QUESTION.toMillis(), TimeUnit.MILLISECONDS);
+                    .orTimeout(QUESTION.toMillis(), TimeUnit.MILLISECONDS)
+                    .whenComplete((reply, failure) -> silent.read(failure == null && reply.isSuccess()));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -516,6 +513,7 @@ public final class ReplicatedLog implements AutoCloseable {
         batcher.close();
         synchronized (this) {
             closed = true;
+            LogBudget.NODE.release(client);
             RaftMember last = member;
             Thread writer = last.machine().writer();
             if (writer != null && last.stopped() == null

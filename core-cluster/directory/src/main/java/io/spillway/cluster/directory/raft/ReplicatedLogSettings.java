@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
+import io.spillway.cluster.api.schedule.Hardware;
 import java.time.Duration;
 
 /**
@@ -14,16 +15,17 @@ import java.time.Duration;
  *        files
  * @param keptFor how long after a member last advanced the log stays for it beyond those bytes, if disk and heap allow
  * @param retryFor how long an entry without an answer is proposed again before its outcome is called unknown
+ * @param cores by which entries overlap and buckets are applied in parallel
  */
 public record ReplicatedLogSettings(int maxEntryBytes, int maxBatch, int maxWaiting, int segmentBytes,
-        long keptForOthers, Duration keptFor, Duration retryFor) {
+        long keptForOthers, Duration keptFor, Duration retryFor, int cores) {
     /** For machines with little memory: off-heap buffers of Ratis follow the entry's limit. */
     public static final ReplicatedLogSettings SMALL = new ReplicatedLogSettings(256 << 10, 512, 2048, 1 << 20, 64 << 20,
             Duration.ofMinutes(10),
-            Duration.ofSeconds(10));
+            Duration.ofSeconds(10), Hardware.here().cores());
     public static final ReplicatedLogSettings NORMAL = new ReplicatedLogSettings(1 << 20, 1024, 8192, 4 << 20,
             256 << 20, Duration.ofMinutes(10),
-            Duration.ofSeconds(10));
+            Duration.ofSeconds(10), Hardware.here().cores());
 
     public ReplicatedLogSettings {
         if (maxEntryBytes < 4096 || segmentBytes < maxEntryBytes) {

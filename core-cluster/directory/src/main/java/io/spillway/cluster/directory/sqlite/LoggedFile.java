@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.sqlite;
 
+import io.spillway.cluster.api.schedule.Hardware;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * log keeps them until {@link #flush} has been.
  */
 public final class LoggedFile implements AutoCloseable {
-    /** Each costs memory and three descriptors; reads are short, so two keep both cores busy. */
-    private static final int READERS = 2;
+    /** Each costs memory and three descriptors, and is opened only when all others are busy. */
+    private static final int READERS = Hardware.here().scale(2, 16, 128);
     /** From here on a flush also moves the write-ahead log into the file, so that it begins anew. */
     private static final long CHECKPOINT_PAGES = 1024;
     /** Free pages that a file may keep: 4 MiB that its next rows find without making it longer. */

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.sqlite;
 
+import io.spillway.cluster.api.schedule.Hardware;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -13,7 +14,7 @@ final class WriterTuning {
     /** 128 MiB: what random writes produce between two flushes. */
     private static final int WAL_PAGES = 32_768;
     /** Bounds the memory of the whole process. */
-    private static final Semaphore SLOTS = new Semaphore(4);
+    private static final Semaphore SLOTS = new Semaphore(Hardware.here().scale(4, 32, 256));
     /** Flushes that a file keeps its slot without being busy. */
     private static final int GRACE = 15;
 

@@ -225,7 +225,7 @@ class ContainerCreationTest {
         directory.close();
         DirectorySettings settings = DirectorySettings.in(folder);
         ReplicatedLogSettings one = new ReplicatedLogSettings(8192, 1, 1, 1 << 20, 0, Duration.ZERO,
-                Duration.ofSeconds(10));
+                Duration.ofSeconds(10), 2);
         directory = DirectoryEngine.open(new DirectorySettings(folder, settings.openFiles(), one,
                 settings.flushEvery(), settings.graces(), settings.site(), settings.accountLimits(),
                 settings.reserve()), Clock.systemUTC(), random);
@@ -249,7 +249,7 @@ class ContainerCreationTest {
                 var put = writes.put(ref, "k" + i, 0);
                 Future<Outcome> _ = callers.submit(() -> directory.propose(put));
             }
-            // Unknown until the two others have taken their places.
+            // Unknown until the pipeline and the queue are full.
             Outcome refused = new Outcome.Unknown("not proposed");
             for (int i = 0; i < 100 && refused instanceof Outcome.Unknown; i++) {
                 refused = directory.propose(directory.newOperation(), writes.put(ref, "late", 0),

@@ -87,7 +87,7 @@ class DirectoryCrashTest {
     private void killWriter(int round, long flushMillis, int openFiles) throws Exception {
         Process child = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx192m", "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
+                "-XX:TieredStopAtLevel=1", "-XX:ActiveProcessorCount=32",
                 "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp",
                 System.getProperty("java.class.path"), CrashingWriter.class.getName(), folder.toString(),
                 Long.toString(flushMillis), Integer.toString(openFiles), Long.toString(1 + round * 1_000_000L))

@@ -52,7 +52,7 @@ final class NodesTogether implements AutoCloseable {
     NodesTogether(Path folder, long keptForOthers) {
         this.folder = folder;
         this.log = new ReplicatedLogSettings(256 << 10, 512, 2048, 256 << 10, keptForOthers, Duration.ZERO,
-                Duration.ofSeconds(10));
+                Duration.ofSeconds(10), /* cores= */ 64);
     }
 
     final class Node {

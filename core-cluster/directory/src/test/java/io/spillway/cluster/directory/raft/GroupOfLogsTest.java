@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.raft;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.Arrays;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -81,11 +83,13 @@ class GroupOfLogsTest {
         private final Files files = new Files();
         private final Member member;
         private final AtomicInteger fallenBehind = new AtomicInteger();
+        private final VanishingRoute route;
         private ReplicatedLog log;
 
         Node(String name) throws IOException {
             member = new Member(name, HOST, FreePorts.reserve(), trusted.keyManager(), trusted.trustManager(),
                     trusted::isRevoked);
+            route = new VanishingRoute(member.port());
             nodes.put(name, this);
         }
 
@@ -94,12 +98,12 @@ class GroupOfLogsTest {
         }
 
         void open() throws IOException {
-            log = ReplicatedLog.open(path(), ReplicatedLogSettings.SMALL, files, member,
+            log = ReplicatedLog.open(path(), BatcherTest.withCores(64), files, member,
                     fallenBehind::incrementAndGet);
         }
 
         Peer peer() {
-            return new Peer(member.name(), HOST + ":" + member.port(), -1);
+            return new Peer(member.name(), HOST + ":" + route.port(), -1);
         }
 
         void write(String operation) throws Exception {
@@ -113,6 +117,7 @@ class GroupOfLogsTest {
             if (node.log != null) {
                 node.log.close();
             }
+            node.route.close();
         }
     }
 
@@ -126,7 +131,8 @@ class GroupOfLogsTest {
             }
             alone.durableUpTo(first.files.applied());
         }
-        ReplicatedLog.found(first.path(), first.files.applied(), first.member);
+        ReplicatedLog.found(first.path(), first.files.applied(), new Member("a", HOST, first.route.port(),
+                trusted.keyManager(), trusted.trustManager(), trusted::isRevoked));
         first.open();
         first.log.awaitCurrent(PATIENCE);
         // It may answer reads a moment before it learns that it leads.
@@ -199,5 +205,66 @@ class GroupOfLogsTest {
         first.log.change(first.log.peers(), List.of(first.peer(), joining.peer()));
         joining.log.awaitCurrent(PATIENCE);
         assertThat(joining.log.peers()).extracting(Peer::name).containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    void silentConnectionsOfAppendsAndReadsAreReplaced() throws Exception {
+        Node first = founder();
+        Node second = join("b", first);
+        Node third = join("c", first);
+
+        third.route.silence();
+        first.route.silence();
+        first.write("meanwhile");
+
+        for (Node follower : List.of(second, third)) {
+            follower.log.awaitCurrent(PATIENCE);
+            assertThat(follower.files.operations()).endsWith("meanwhile");
+        }
+    }
+
+    @Test
+    void silentConnectionsDoNotPreventAnElection() throws Exception {
+        Node first = founder();
+        Node second = join("b", first);
+
+        first.route.silence();
+        second.route.silence();
+        assertThatThrownBy(() -> first.write("unknown")).isInstanceOf(ProposalOutcomeUnknown.class);
+
+        Node elected = leader();
+        elected.write("again");
+        assertThat(elected.files.operations()).endsWith("again");
+    }
+
+    @Test
+    void aPowerCutMayTearAnyEntryInFlightButNoEarlierOne() throws Exception {
+        Node first = founder();
+        Node second = join("b", first);
+        for (String letter : List.of("v", "w", "x", "y", "z")) {
+            first.write(letter.repeat(2000));
+        }
+        second.log.close();
+        first.log.close();
+        second.log = null;
+        first.log = null;
+
+        loseSectorOf("v", first);
+        assertThatThrownBy(first::open).hasMessageContaining("the Raft log is damaged");
+
+        loseSectorOf("w", second);
+        second.open();
+        assertThat(second.log.member.division().getRaftLog().getLastEntryTermIndex().getIndex())
+                .isEqualTo(first.files.applied().index() - 4);
+    }
+
+    private static void loseSectorOf(String letter, Node node) throws IOException {
+        try (var open = java.nio.file.Files.newDirectoryStream(new LogFolder(node.path()).current(), "log_inprogress_*")) {
+            Path segment = open.iterator().next();
+            byte[] bytes = java.nio.file.Files.readAllBytes(segment);
+            int sector = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(letter.repeat(2000)) / 512 + 1;
+            Arrays.fill(bytes, sector * 512, (sector + 1) * 512, (byte) 0);
+            java.nio.file.Files.write(segment, bytes);
+        }
     }
 }

@@ -28,4 +28,14 @@ class LogRetentionTest {
         assertThat(sixMinutesLater(3, 1, true)).as("small").isEqualTo(3);
         assertThat(sixMinutesLater(4, LARGE, false)).as("no space").isEqualTo(DURABLE);
     }
+
+    @Test
+    void theLogsOfANodeShareOneBudgetAndTheLongOnesYield() {
+        LogBudget budget = new LogBudget(90);
+        assertThat(budget.allows("first", 60)).isTrue();
+        assertThat(budget.allows("second", 60)).isFalse();
+        assertThat(budget.allows("short", 10)).isTrue();
+        budget.release("first");
+        assertThat(budget.allows("second", 60)).isTrue();
+    }
 }

@@ -29,7 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 class ReplicatedLogTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final ReplicatedLogSettings SETTINGS = ReplicatedLogSettings.SMALL;
+    private static final ReplicatedLogSettings SETTINGS = BatcherTest.withCores(8);
 
     @TempDir
     Path directory;
