@@ -1,0 +1,44 @@
+package io.spillway.appliance;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class LauncherTest {
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            serve,  small,  64, 8192, '',               Serial
+            serve,  normal,  2, 1024, '',               Serial
+            serve,  normal, 64,  320, '',               Serial
+            serve,  normal,  8, 1024, '',               G1
+            serve,  normal,  2, 8192, '',               G1
+            serve,  normal,  2,  320, -Xmx6g,           G1
+            serve,  normal, 64, 8192, -Xmx320m,         Serial
+            serve,  normal, 64, 8192, -XX:+UseSerialGC, Serial
+            serve,  normal, 64, 8192, -XX:-UseSerialGC -XX:+UseParallelGC, Parallel
+            status, normal, 64, 8192, '',               Serial
+            """)
+    void theCollectorSuitsTheMachine(String command, String profile, String cores, String heap, String options,
+            String collector, @TempDir Path home) throws Exception {
+        Path launcher = Files.copy(Path.of("..", "spillway"), home.resolve("spillway"));
+        Path runtime = Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
+        var builder = new ProcessBuilder("bash", launcher.toString(), command).redirectErrorStream(true);
+        // nproc prints OMP_NUM_THREADS if it is set.
+        builder.environment().putAll(Map.of("SPILLWAY_PROFILE", profile, "SPILLWAY_HEAP", heap, "OMP_NUM_THREADS",
+                cores, "SPILLWAY_JAVA_OPTS", options + " -Xlog:gc -version"));
+
+        Process java = builder.start();
+        String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Files.delete(runtime);
+
+        assertThat(output).contains("Using " + collector);
+        assertThat(java.waitFor()).as(output).isZero();
+    }
+}
