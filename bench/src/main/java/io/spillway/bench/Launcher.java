@@ -26,6 +26,10 @@ record Launcher(Path script, String profile, String javaOptions) {
         return new Launcher(script, "small", "");
     }
 
+    Launcher with(String moreOptions) {
+        return new Launcher(script, profile, javaOptions + " " + moreOptions);
+    }
+
     String inWords() {
         return "profile " + profile + (javaOptions.isEmpty() ? "" : " with `" + javaOptions + "`");
     }

@@ -64,6 +64,10 @@ final class MeasureCommand implements Callable<Integer> {
         NODES,
         /** The work of a PUT on three, six and nine nodes; only if asked for. */
         SCALE,
+        /** PUT with and without 2 ms between three nodes; only if asked for. */
+        DISTANCE,
+        /** The longest pause with 4 GiB of live heap; only if asked for. */
+        PAUSES,
         /** PUT and GET against MinIO; only if asked for. */
         MINIO,
         /** How fast the copies of a lost volume are made anew; only if asked for. */
@@ -90,10 +94,11 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(
                     EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
+                            Part.DISTANCE, Part.PAUSES,
                             Part.MINIO, Part.REPAIR, Part.REVERSE,
                             Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
                             Part.EARLIER, Part.LINE, Part.PROTECT));
@@ -200,6 +205,8 @@ final class MeasureCommand implements Callable<Integer> {
             case BUCKETS -> new ManyBuckets(bed, buckets, Duration.ofSeconds(seconds));
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
+            case DISTANCE -> new DistantNodes(bed);
+            case PAUSES -> new CollectorPauses(bed);
             case SCALE -> new ScaleOut(bed, objects.orElse(3_240L));
             case REVERSE -> new ReverseLookup(bed, objects.orElse(10_000_000L));
             case MINIO -> new MinioComparison(bed, minio, nodes, storagePolicy, encrypted, Duration.ofSeconds(seconds));

@@ -21,7 +21,7 @@ final class Nodes implements AutoCloseable {
     /** @param port where others reach it */
     record Node(Appliance appliance, int port) {}
 
-    private Nodes(Launcher launcher) {
+    Nodes(Launcher launcher) {
         this.launcher = launcher;
     }
 
@@ -36,7 +36,7 @@ final class Nodes implements AutoCloseable {
         Nodes started = new Nodes(launcher);
         try {
             for (int i = 0; i < count; i++) {
-                started.add(folder.resolve("node-" + i), settings);
+                started.add(launcher, folder.resolve("node-" + i), "127.0.0.1", freePorts(), settings);
             }
         } catch (IOException | InterruptedException e) {
             started.close();
@@ -45,17 +45,17 @@ final class Nodes implements AutoCloseable {
         return started;
     }
 
-    private void add(Path data, List<String> common) throws IOException, InterruptedException {
-        int port = freePorts();
+    void add(Launcher own, Path data, String host, int port, List<String> common)
+            throws IOException, InterruptedException {
         List<String> settings = new ArrayList<>(common);
-        settings.add("cluster.address=127.0.0.1:" + port);
+        settings.add("cluster.address=" + host + ":" + port);
         Optional<String> invitation = nodes.isEmpty()
                 ? Optional.empty()
                 : Optional.of(found(TOKEN, "cluster", "invite", "--json").group(1));
-        nodes.add(new Node(Appliance.start(launcher, data, settings, invitation), port));
+        nodes.add(new Node(Appliance.start(own, data, settings, invitation), port));
     }
 
-    private static int freePorts() throws IOException {
+    static int freePorts() throws IOException {
         while (true) {
             try (ServerSocket one = new ServerSocket(0); ServerSocket _ = new ServerSocket(one.getLocalPort() + 1)) {
                 return one.getLocalPort();

@@ -99,12 +99,17 @@ public final class LongLine implements AutoCloseable {
 
     /** Returns the address at which the server is reached across the line. */
     public URI to(Supplier<URI> server) throws IOException {
+        return to(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), server);
+    }
+
+    /** Makes the server reachable across the line at a given address. */
+    public URI to(InetSocketAddress address, Supplier<URI> server) throws IOException {
         ServerSocketChannel listener = ServerSocketChannel.open()
                 .setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER)
-                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1024);
+                .bind(address, 1024);
         listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT, new Route(listener, server));
         selector.wakeup();
-        return URI.create("http://127.0.0.1:" + listener.socket().getLocalPort());
+        return URI.create("http://" + address.getAddress().getHostAddress() + ":" + listener.socket().getLocalPort());
     }
 
     public Traffic traffic() {

@@ -1,6 +1,5 @@
 package io.spillway.replication.stream;
 
-import io.spillway.cluster.api.schedule.Hardware;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +27,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Hardware;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;

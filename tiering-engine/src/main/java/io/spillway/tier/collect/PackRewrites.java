@@ -1,6 +1,5 @@
 package io.spillway.tier.collect;
 
-import io.spillway.cluster.api.schedule.Hardware;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +12,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Hardware;
 import io.spillway.cluster.api.transition.Garbage.Worn;
 import io.spillway.cluster.api.transition.GarbageNote.DeadBytes;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;

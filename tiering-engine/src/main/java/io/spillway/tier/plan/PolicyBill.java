@@ -1,6 +1,5 @@
 package io.spillway.tier.plan;
 
-import io.spillway.cluster.api.schedule.Hardware;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +21,7 @@ import java.util.function.Predicate;
 
 import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Hardware;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Candidates.Outline;

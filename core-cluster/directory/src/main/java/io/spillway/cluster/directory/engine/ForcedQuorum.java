@@ -110,7 +110,8 @@ public final class ForcedQuorum {
         LogPosition end;
         GroupMember founder = self;
         try (GroupFiles files = GroupFiles.open(settings, clock)) {
-            GroupApplier applier = new GroupApplier(files, new DirectoryRoom(settings), _ -> false, FileWorkers.of(settings));
+            GroupApplier applier = new GroupApplier(files, new DirectoryRoom(settings), _ -> false,
+                    FileWorkers.of(settings));
             replay(applier, term);
             end = new LogPosition(term, Math.max(applier.applied().index(), newestIndex(files)) + 1);
             GroupTime time = new GroupTime(clock, System::nanoTime, applier::time, files.index().passed());

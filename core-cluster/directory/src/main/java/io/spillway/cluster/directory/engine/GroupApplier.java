@@ -274,8 +274,9 @@ final class GroupApplier implements BatchApplier {
         Map<ContainerRef, ContainerWork> works = new ConcurrentHashMap<>();
         // Incoming buckets share the name of a temporary file.
         boolean moves = operations.stream().anyMatch(operation -> operation.command() instanceof FileCommand.Handoff);
-        (moves ? FileWorkers.SERIAL : workers).forEach(byContainer.entrySet(), bucket -> scatter(outcomes, bucket.getValue(),
-                applyToContainer(position, bucket.getKey(), pick(operations, bucket.getValue()), works)));
+        (moves ? FileWorkers.SERIAL : workers).forEach(byContainer.entrySet(),
+                bucket -> scatter(outcomes, bucket.getValue(),
+                        applyToContainer(position, bucket.getKey(), pick(operations, bucket.getValue()), works)));
         files.index().update(position, works);
         synchronized (arrival) {
             // A log that was opened again brings entries that are in the files.

@@ -163,7 +163,8 @@ final class Batcher implements AutoCloseable {
     private List<Proposal> takeBatch() {
         List<Proposal> batch = new ArrayList<>();
         int size = 0;
-        for (Proposal next = waiting.peek(); next != null && batch.size() < settings.maxBatch(); next = waiting.peek()) {
+        for (Proposal next = waiting.peek(); next != null
+                && batch.size() < settings.maxBatch(); next = waiting.peek()) {
             if (Frame.emptySize() + size + Frame.sizeOf(next.operation()) > settings.maxEntryBytes()) {
                 break;
             }

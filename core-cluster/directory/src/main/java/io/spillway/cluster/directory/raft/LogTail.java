@@ -1,7 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import java.util.TreeMap;
-import java.util.NavigableMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 import io.spillway.cluster.api.digest.Digests;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -71,7 +71,8 @@ final class LogTail {
      * @param unsynced how many of the last entries a power cut can have torn
      * @throws IOException if the end is damaged and may hold answered writes; it says what to do
      */
-    static void mend(Path logFolder, int maxEntryBytes, LogPosition durable, Path consent, int unsynced) throws IOException {
+    static void mend(Path logFolder, int maxEntryBytes, LogPosition durable, Path consent, int unsynced)
+            throws IOException {
         if (!Files.isDirectory(logFolder)) {
             return;
         }
@@ -95,7 +96,8 @@ final class LogTail {
                         segment,
                         end);
             } else if (lastDamaged <= lastIndex + unsynced && tail.remaining() <= unsynced * maxEntryBytes
-                    && lacksSector(tail, whole.isEmpty() ? Math.max(tail.remaining(), announced(tail)) : whole.firstKey())) {
+                    && lacksSector(tail,
+                            whole.isEmpty() ? Math.max(tail.remaining(), announced(tail)) : whole.firstKey())) {
                 LOG.warn("{} ends with an entry that a power cut tore before it was answered; its {} bytes are dropped",
                         segment, tail.remaining());
             } else {

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import java.util.concurrent.CompletionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -220,7 +220,9 @@ public final class ReplicatedLog implements AutoCloseable {
     /** The last entry that another member has stays, since the next append must name it. */
     private long purgeable(RaftMember running) throws IOException {
         long durable = running.machine().durable().index();
-        long index = fitsHeap() ? retention.purgeable(durable, peers(), running.bytes(), applier.hasSpareSpace()) : durable;
+        long index = fitsHeap()
+                ? retention.purgeable(durable, peers(), running.bytes(), applier.hasSpareSpace())
+                : durable;
         return membership instanceof Membership.Member ? index - 1 : index;
     }
 

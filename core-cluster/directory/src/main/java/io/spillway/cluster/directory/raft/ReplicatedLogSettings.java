@@ -1,7 +1,8 @@
 package io.spillway.cluster.directory.raft;
 
-import io.spillway.cluster.api.schedule.Hardware;
 import java.time.Duration;
+
+import io.spillway.cluster.api.schedule.Hardware;
 
 /**
  * Bounds of the log.

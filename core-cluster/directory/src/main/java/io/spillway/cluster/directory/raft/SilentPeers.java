@@ -60,7 +60,8 @@ final class SilentPeers {
             silent.add(leader);
         }
         Map<RaftPeerId, Long> now = new HashMap<>();
-        member.commits().forEach(commit -> now.put(RaftPeerId.valueOf(commit.getServer().getId()), commit.getCommitIndex()));
+        member.commits()
+                .forEach(commit -> now.put(RaftPeerId.valueOf(commit.getServer().getId()), commit.getCommitIndex()));
         for (ServerRpcProto follower : info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList()) {
             RaftPeerId id = RaftPeerId.valueOf(follower.getId().getId());
             long commit = now.getOrDefault(id, -1L);

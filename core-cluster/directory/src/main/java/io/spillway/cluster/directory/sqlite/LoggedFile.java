@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.sqlite;
 
-import io.spillway.cluster.api.schedule.Hardware;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -15,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.schedule.Hardware;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,8 @@
 package io.spillway.cluster.directory.sqlite;
 
-import io.spillway.cluster.api.schedule.Hardware;
 import java.util.concurrent.Semaphore;
+
+import io.spillway.cluster.api.schedule.Hardware;
 
 /**
  * Gives the writers of a few large, busy files a page cache for their B-trees' interior pages. They also get a longer WAL, so that the flusher

@@ -41,7 +41,8 @@ class ParallelApplyTest {
             }
             for (int i = 0; i < 12; i++) {
                 entry.add(CommandCodec.encode(directory.group().time().operation(directory.newOperation(),
-                        Origin.APPLIANCE, new Writes(random).put(buckets.get(i % 6), "key", 1, WriteCondition.IF_ABSENT))
+                        Origin.APPLIANCE,
+                        new Writes(random).put(buckets.get(i % 6), "key", 1, WriteCondition.IF_ABSENT))
                         .at(directory.group().level())));
             }
         }
@@ -62,8 +63,10 @@ class ParallelApplyTest {
                 return applying;
             })).get();
 
-            assertThat(answers.subList(0, 6)).map(CommandCodec::decodeOutcome).hasOnlyElementsOfType(Outcome.Written.class);
-            assertThat(answers.subList(6, 12)).map(CommandCodec::decodeOutcome).hasOnlyElementsOfType(Outcome.Refused.class);
+            assertThat(answers.subList(0, 6)).map(CommandCodec::decodeOutcome)
+                    .hasOnlyElementsOfType(Outcome.Written.class);
+            assertThat(answers.subList(6, 12)).map(CommandCodec::decodeOutcome)
+                    .hasOnlyElementsOfType(Outcome.Refused.class);
             assertThat(applier.applied()).isEqualTo(position);
             assertThat(files.index().uncounted(Optional.empty(), 10)).containsExactlyInAnyOrderElementsOf(buckets);
         }

@@ -1,18 +1,18 @@
 package io.spillway.cluster.directory.raft;
 
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -90,7 +90,8 @@ class BatcherTest {
             Sent first = sent.take();
             var newer = submit(batcher, 2);
 
-            List.of(first, sent.take()).forEach(one -> one.answers.completeExceptionally(new IOException("stepped down")));
+            List.of(first, sent.take())
+                    .forEach(one -> one.answers.completeExceptionally(new IOException("stepped down")));
             sent.take().confirm();
 
             assertThatThrownBy(older::get).hasCauseInstanceOf(ProposalOutcomeUnknown.class);

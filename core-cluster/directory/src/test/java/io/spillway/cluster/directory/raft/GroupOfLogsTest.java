@@ -1,12 +1,11 @@
 package io.spillway.cluster.directory.raft;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.Arrays;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class GroupOfLogsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -259,7 +259,8 @@ class GroupOfLogsTest {
     }
 
     private static void loseSectorOf(String letter, Node node) throws IOException {
-        try (var open = java.nio.file.Files.newDirectoryStream(new LogFolder(node.path()).current(), "log_inprogress_*")) {
+        try (var open = java.nio.file.Files.newDirectoryStream(new LogFolder(node.path()).current(),
+                "log_inprogress_*")) {
             Path segment = open.iterator().next();
             byte[] bytes = java.nio.file.Files.readAllBytes(segment);
             int sector = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(letter.repeat(2000)) / 512 + 1;
