@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import io.spillway.tiering.policy.RunProgress;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,6 +72,7 @@ public class PolicyController {
     private final PolicyRegistry policies;
     private final PolicyRecords records;
     private final PolicyScheduler runs;
+    private final RunProgress moves;
     private final TieringEngine engine;
     private final Promises promises;
     private final Clock clock;
@@ -81,6 +83,7 @@ public class PolicyController {
         this.policies = policies;
         this.records = records;
         this.runs = runs;
+        this.moves = new RunProgress(engine);
         this.engine = engine;
         this.clock = clock;
     }
@@ -246,10 +249,10 @@ public class PolicyController {
     public RunAnswer settle(@PathVariable String policy, @PathVariable long run, @Body Patience patience)
             throws ObjectStoreException, InterruptedException {
         PolicyRunRecord found = find(policy, run);
-        boolean settled = runs.settle(found,
+        boolean settled = moves.settle(found,
                 Duration.ofSeconds(Math.clamp(patience.seconds(), 0, LONGEST_WAIT_SECONDS)));
         Optional<PolicyVersion> version = policies.version(found.policy(), found.version());
-        IntentCounts counts = version.isEmpty() || settled ? counts(found) : runs.lastCounts(found, version.get());
+        IntentCounts counts = version.isEmpty() || settled ? counts(found) : moves.lastCounts(found, version.get());
         List<String> waitsFor = new ArrayList<>();
         if (!settled || counts.byRule().values().stream().anyMatch(states -> states.containsKey(PLANNED))) {
             policies.newest(RequestNamespace.policy(policy))
@@ -277,7 +280,7 @@ public class PolicyController {
 
     private IntentCounts counts(PolicyRunRecord run) throws ObjectStoreException {
         Optional<PolicyVersion> version = policies.version(run.policy(), run.version());
-        return version.isPresent() ? runs.counts(run, version.get()) : IntentCounts.NONE;
+        return version.isPresent() ? moves.counts(run, version.get()) : IntentCounts.NONE;
     }
 
     private PolicyRecord inForce(String policy) {

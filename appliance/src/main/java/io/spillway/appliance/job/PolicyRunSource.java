@@ -1,5 +1,7 @@
 package io.spillway.appliance.job;
 
+import io.spillway.tiering.policy.RunProgress;
+import io.spillway.tier.engine.TieringEngine;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,16 +35,19 @@ final class PolicyRunSource implements JobSource {
     private final PolicyRecords records;
     private final PolicyRegistry policies;
     private final PolicyScheduler runs;
+    private final RunProgress runProgress;
     private final TransferActivity activity;
     /** One finished run for each policy, because counting reads all of its buckets. */
     private final Map<String, Abandoned> counted = new ConcurrentHashMap<>();
 
     private record Abandoned(PolicyRunRecord run, long moves) {}
 
-    PolicyRunSource(PolicyRecords records, PolicyRegistry policies, PolicyScheduler runs, TransferActivity activity) {
+    PolicyRunSource(PolicyRecords records, PolicyRegistry policies, PolicyScheduler runs, TieringEngine engine,
+            TransferActivity activity) {
         this.records = records;
         this.policies = policies;
         this.runs = runs;
+        this.runProgress = new RunProgress(engine);
         this.activity = activity;
     }
 
@@ -125,7 +130,7 @@ final class PolicyRunSource implements JobSource {
             Optional<PolicyVersion> version = policies.version(run.policy(), run.version());
             known = new Abandoned(run, version.isEmpty()
                     ? 0
-                    : runs.counts(run, version.get()).failed());
+                    : runProgress.counts(run, version.get()).failed());
             counted.put(run.policy(), known);
         }
         return known.moves;

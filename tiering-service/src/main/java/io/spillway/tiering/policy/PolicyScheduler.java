@@ -29,7 +29,6 @@ import io.spillway.policy.Rule;
 import io.spillway.policy.Schedule;
 import io.spillway.policy.lifecycle.LifecyclePolicy;
 import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tier.run.IntentCounts;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.RunRequest.Reach;
@@ -61,19 +60,15 @@ public final class PolicyScheduler implements AutoCloseable {
     private static final Schedule MIDNIGHT = new Schedule.Every(Duration.ofDays(1));
     private static final Logger LOG = LoggerFactory.getLogger(PolicyScheduler.class);
 
-    /** So many times as long as a count took, the next one waits. */
-    private static final int COUNTING_PAUSE = 40;
-
     private final TieringEngine engine;
     private final PolicyRegistry policies;
     private final PolicyRecords records;
     private final Clock clock;
     private final BooleanSupplier turn;
-    /** So that a run does not take for idle what clients have just read through this node. */
+    /** So that a run does not take for idle what clients have just read through any node. */
     private final Runnable storeReads;
     private final Line ofPolicies = new Line();
     private final Line ofLifecycles = new Line();
-    private volatile @Nullable Counted counted;
     private volatile boolean closed;
 
     /** Runs that go one after the other. */
@@ -508,36 +503,6 @@ public final class PolicyScheduler implements AutoCloseable {
     public Optional<PolicyRunRecord> find(String policy, long number) {
         return history(policy).stream().filter(run -> run.number() == number).findFirst();
     }
-
-    /** Works for at most {@code limit} towards the end of all that is open and due; for this policy, due at the run's instant. */
-    public boolean settle(PolicyRunRecord run, Duration limit) throws ObjectStoreException, InterruptedException {
-        // A run that is still scanning has not planned all of its moves.
-        if (!engine.settle(run.policy(), run.instant(), limit) || run.state().isOpen()) {
-            return false;
-        }
-        // An operator is waiting, so the last releases do not wait for tomorrow's backup.
-        engine.expediteReleases();
-        return engine.settle(run.policy(), run.instant(), limit);
-    }
-
-    /** Where all intents stand that the policy's rules have brought about. */
-    public IntentCounts counts(PolicyRunRecord run, PolicyVersion version) throws ObjectStoreException {
-        long begun = System.nanoTime();
-        IntentCounts counts = engine.counts(new RunRequest(version, run.instant(), Reach.EVERYTHING));
-        long now = System.nanoTime();
-        counted = new Counted(run.policy(), run.number(), counts, now + COUNTING_PAUSE * (now - begun));
-        return counts;
-    }
-
-    /** The same for somebody who watches: counting reads every row, so it is not done again at each look. */
-    public IntentCounts lastCounts(PolicyRunRecord run, PolicyVersion version) throws ObjectStoreException {
-        Counted last = counted;
-        return last != null && last.policy.equals(run.policy()) && last.run == run.number()
-                && System.nanoTime() - last.againNanos < 0 ? last.counts : counts(run, version);
-    }
-
-    /** What was counted last, and from when on it is worth the work again. */
-    private record Counted(String policy, long run, IntentCounts counts, long againNanos) {}
 
     /** Stops the policy's runs, one that goes on too. */
     public synchronized void pause(String policy) throws TierException {
