@@ -1,5 +1,7 @@
 package io.spillway.appliance.wiring;
 
+import io.spillway.membership.ClusterMembership;
+import io.spillway.membership.PendingReads;
 import java.time.Clock;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -80,13 +82,13 @@ final class PolicyFactory {
 
     @Singleton
     PolicyScheduler scheduler(TieringEngine engine, PolicyRegistry policies, PolicyRecords records,
-            PriceContract contract, AlarmBook alarms, ClusterNode node) {
+            PriceContract contract, AlarmBook alarms, ClusterMembership membership) {
         contract.alarm().ifPresent(alarm -> alarms.raise("prices", alarm));
         policies.frozen().forEach((policy, why) -> alarms.raise("policy " + policy, why));
         policies.lookAtEmptied(alarms);
         var scheduler = shutdown.add("policy scheduler",
                 new PolicyScheduler(engine, policies, records, clock, directory::leads,
-                        () -> node.readNotes().flush(node.directory())));
+                        new PendingReads(membership)::store));
         scheduler.tellOfLastRuns();
         return scheduler;
     }

@@ -1,15 +1,11 @@
 package io.spillway.membership;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.function.IntSupplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -24,7 +20,6 @@ import io.spillway.cluster.directory.topology.GroupMap;
 record GroupPeers(ClusterMembership membership) implements Peers {
     /** Scanning or backing up a large bucket takes hours. */
     private static final Duration LONGEST_CALL = Duration.ofDays(1);
-    private static final Duration CHECK = Duration.ofMillis(500);
     private static final int ATTEMPTS = 3;
 
     private Groups groups() {
@@ -83,7 +78,7 @@ record GroupPeers(ClusterMembership membership) implements Peers {
 
             private S client(NodeId node, Duration timeout) {
                 return RemoteCalls.client(calls,
-                        request -> whileReachable(node, () -> membership.routes().call(node, route, request, timeout)));
+                        request -> membership.routes().callWhileReachable(node, route, request, timeout));
             }
         };
     }
@@ -103,25 +98,5 @@ record GroupPeers(ClusterMembership membership) implements Peers {
             }
         }
         return Optional.empty();
-    }
-
-    private byte[] whileReachable(NodeId node, Callable<byte[]> call) throws IOException {
-        var task = new FutureTask<>(call);
-        Thread thread = Thread.startVirtualThread(task);
-        try {
-            while (!thread.join(CHECK)) {
-                if (!membership.cluster().conscience().reaches(node)) {
-                    throw new IOException("it does not answer");
-                }
-            }
-            return task.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the call was cancelled");
-        } finally {
-            task.cancel(true);
-        }
     }
 }

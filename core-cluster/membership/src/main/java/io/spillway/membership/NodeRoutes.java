@@ -1,5 +1,8 @@
 package io.spillway.membership;
 
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ExecutionException;
+import java.io.InterruptedIOException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /** The routes that features add to the cluster port, and the calls to them on other nodes. */
 public final class NodeRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRoutes.class);
+    private static final Duration CHECK = Duration.ofMillis(500);
 
     private final ClusterMembership membership;
     private final Map<String, UnaryOperator<byte[]>> handlers = new ConcurrentHashMap<>();
@@ -68,11 +72,32 @@ public final class NodeRoutes {
         return membership.client(address).call("POST", route, request, timeout);
     }
 
+    /** Ends the call before its timeout if the node falls silent. */
+    byte[] callWhileReachable(NodeId node, String route, byte[] request, Duration timeout) throws IOException {
+        var task = new FutureTask<>(() -> call(node, route, request, timeout));
+        Thread thread = Thread.startVirtualThread(task);
+        try {
+            while (!thread.join(CHECK)) {
+                if (!membership.cluster().conscience().reaches(node)) {
+                    throw new IOException("it does not answer");
+                }
+            }
+            return task.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the call was cancelled");
+        } finally {
+            task.cancel(true);
+        }
+    }
+
     /** Collects the texts of this node and of all others that answer, without the empty ones. */
     public List<String> collect(String route, String query) {
         byte[] request = query.getBytes(StandardCharsets.UTF_8);
         return Stream.concat(Stream.ofNullable(handlers.get(route)).map(own -> own.apply(request)),
-                askOthers(otherMembers().map(member -> GroupMember.nodeOf(member.name())).toList(),
+                askOthers(otherNodes(),
                         node -> call(node, route, request, Peers.Service.BRIEF)).stream())
                 .filter(answer -> answer.length > 0).map(answer -> new String(answer, StandardCharsets.UTF_8)).toList();
     }
@@ -87,6 +112,10 @@ public final class NodeRoutes {
                         return Optional.<T>empty();
                     }
                 })).flatMap(Optional::stream).toList();
+    }
+
+    List<NodeId> otherNodes() {
+        return otherMembers().map(member -> GroupMember.nodeOf(member.name())).toList();
     }
 
     private Stream<Peer> otherMembers() {

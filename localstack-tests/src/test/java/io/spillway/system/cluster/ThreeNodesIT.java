@@ -1,5 +1,6 @@
 package io.spillway.system.cluster;
 
+import java.nio.file.Files;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -166,7 +167,33 @@ class ThreeNodesIT {
             try (Bucket bucket = nodes.bucket(1, BUCKET)) {
                 bucket.create();
             }
+            aRunKnowsTheReadsOfAllNodes(nodes);
             loseOne(nodes, nodes.leader(0));
+        }
+    }
+
+    private void aRunKnowsTheReadsOfAllNodes(Nodes nodes) throws Exception {
+        List<String> read = List.of("read-at-0", "read-at-1", "read-at-2");
+        try (Bucket scratch = nodes.bucket(0, "scratch")) {
+            scratch.create();
+            scratch.put("unread", new byte[1]);
+            read.forEach(key -> scratch.put(key, new byte[1]));
+            nodes.spillway(0, "policy", "apply", "--yes", Files.writeString(folder.resolve("unread.yaml"), """
+                    apiVersion: spillway/v1
+                    policy: unread
+                    applies: { containers: [scratch] }
+                    run: { every: 30d }
+                    rules: [{ name: unread, when: object.reads(days(1)) < 1, then: { expire: {} } }]
+                    """).toString());
+            for (int i = 0; i < 3; i++) {
+                try (Bucket through = nodes.bucket(i, "scratch")) {
+                    assertThat(through.read(read.get(i))).isPresent();
+                }
+            }
+
+            nodes.spillway(0, "policy", "run", "unread", "--wait");
+
+            assertThat(scratch.keys()).containsExactlyInAnyOrderElementsOf(read);
         }
     }
 

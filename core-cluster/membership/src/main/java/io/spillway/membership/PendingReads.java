@@ -1,0 +1,53 @@
+package io.spillway.membership;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.NodeId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The client reads that nodes have only noted in memory. Every member serves reads, so this does not go through {@code Peers},
+ * which calls no other node in a cluster of one metadata group.
+ */
+public final class PendingReads {
+    private static final String ROUTE = "/store-reads";
+    /** A node stores its largest backlog in seconds, but may have to wait for elections. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Logger LOG = LoggerFactory.getLogger(PendingReads.class);
+
+    private final ClusterMembership membership;
+
+    public PendingReads(ClusterMembership membership) {
+        this.membership = membership;
+        membership.routes().register(ROUTE, _ -> {
+            storeOwn();
+            return new byte[0];
+        });
+    }
+
+    /** Waits until all nodes that answer have stored them. A node that is down has lost its notes, and must not stop policies. */
+    public void store() {
+        storeOwn();
+        if (!membership.isTogether() || !membership.cluster().member().levels().current().isAtLeast(FormatLevel.V25)) {
+            return;
+        }
+        NodeRoutes routes = membership.routes();
+        List<NodeId> silent = new ArrayList<>(routes.otherNodes());
+        silent.removeAll(routes.askOthers(silent, node -> {
+            byte[] _ = routes.callWhileReachable(node, ROUTE, new byte[0], TIMEOUT);
+            return node;
+        }));
+        if (!silent.isEmpty()) {
+            LOG.warn("Nodes {} do not answer, so this policy run may miss the last minute of reads that they served;"
+                    + " see: spillway cluster status", silent);
+        }
+    }
+
+    private void storeOwn() {
+        membership.cluster().readNotes().flush(membership.cluster().directory());
+    }
+}
