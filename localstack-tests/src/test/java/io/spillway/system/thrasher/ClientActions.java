@@ -50,8 +50,7 @@ final class ClientActions {
         ModelBucket bucket = emptyBucket(on, tenant, tenant.account + "-" + target.name());
         boolean locked = on.uses(Feature.LOCKS) && !tenant.isLeaver();
         if (on.uses(Feature.VERSIONS) || locked) {
-            bucket.configure(on.primary, "versioning", "Enabled",
-                    "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+            keepVersions(on, bucket);
         }
         if (locked) {
             lock(on, bucket);
@@ -73,7 +72,12 @@ final class ClientActions {
         return bucket;
     }
 
-    private static void lock(Deployment on, ModelBucket bucket) throws Exception {
+    static void keepVersions(Deployment on, ModelBucket bucket) throws Exception {
+        bucket.configure(on.primary, "versioning", "Enabled",
+                "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+    }
+
+    static void lock(Deployment on, ModelBucket bucket) throws Exception {
         bucket.configure(on.primary, "object-lock", ">Enabled",
                 "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>");
         on.model.deny("deleting a locked version in " + bucket, site -> {

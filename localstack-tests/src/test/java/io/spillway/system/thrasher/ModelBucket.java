@@ -26,6 +26,8 @@ final class ModelBucket {
     private static final String ENCRYPTION = "x-amz-server-side-encryption";
     private static final String LOCK = "x-amz-object-lock-mode";
     private static final String NOTE = "x-amz-meta-note";
+    /** The place of the lock mode in an object's value. */
+    private static final int LOCK_FIELD = 5;
 
     final Tenant tenant;
     final String name;
@@ -136,6 +138,17 @@ final class ModelBucket {
         if (has("versioning")) {
             object(key + "?versionId=" + done.header("x-amz-version-id")).acknowledge(value);
         }
+    }
+
+    /** Records that a rule has locked the only version of a key. */
+    void retained(String key) {
+        objects.forEach((path, fact) -> {
+            if (path.equals(key) || path.startsWith(key + "?")) {
+                String[] fields = fact.value().split(" ", -1);
+                fields[LOCK_FIELD] = "GOVERNANCE";
+                fact.acknowledge(String.join(" ", fields));
+            }
+        });
     }
 
     /** Imports a folder with one file that is old, but in use. The bucket must have no settings. */

@@ -31,7 +31,7 @@ final class SettingActions {
 
     private SettingActions() {}
 
-    private static Fact add(Deployment on, String name, Tenant tenant, String value, Fact.Probe probe)
+    static Fact add(Deployment on, String name, Tenant tenant, String value, Fact.Probe probe)
             throws Exception {
         Fact fact = on.model.settings.stream().filter(known -> known.name.equals(name)).findFirst().orElseGet(() -> {
             on.model.settings.add(new Fact(name, tenant, probe));
