@@ -1,6 +1,5 @@
 package io.spillway.appliance.admin;
 
-import io.spillway.tiering.policy.RunProgress;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,6 +58,7 @@ import io.spillway.tiering.policy.BucketLifecycles;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.policy.RunProgress;
 
 /** Policies in force and their runs. What changes a policy stands in {@link PolicyPlanController}. */
 @Controller("/v1/policies")

@@ -1,7 +1,5 @@
 package io.spillway.appliance.job;
 
-import io.spillway.tiering.policy.RunProgress;
-import io.spillway.tier.engine.TieringEngine;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +19,12 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.line.meter.TransferId;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.activity.TransferActivity;
 import io.spillway.tiering.policy.BucketLifecycles;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.policy.RunProgress;
 import jakarta.inject.Singleton;
 
 /** Policy runs. A run counts as running until its policy's moves are over. */

@@ -1,7 +1,5 @@
 package io.spillway.appliance.wiring;
 
-import io.spillway.membership.ClusterMembership;
-import io.spillway.membership.PendingReads;
 import java.time.Clock;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,6 +16,8 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.registry.StoredPolicies;
 import io.spillway.cluster.store.ScannerKeys;
+import io.spillway.membership.ClusterMembership;
+import io.spillway.membership.PendingReads;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.cost.CostEstimates;

@@ -1,13 +1,13 @@
 package io.spillway.system.thrasher;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.file.Files;
 import java.util.List;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.thrasher.Plan.Feature;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Policies beyond the tenants' own. Each gets a new bucket, whose name it takes, and stays in force. */
 final class PolicyActions {
@@ -49,7 +49,8 @@ final class PolicyActions {
             run(on, bucket);
             return isLocal(on, bucket, HOT);
         }, local -> !local);
-        JsonNode answer = on.primary.json(bucket.tenant.namespace, "policy rollback --yes --recall --to 1", bucket.name);
+        JsonNode answer = on.primary.json(bucket.tenant.namespace, "policy rollback --yes --recall --to 1",
+                bucket.name);
         expect(on, bucket, first);
         assertThat(answer.at("/recall/objects").asLong()).as("objects to recall in %s", answer).isOne();
         Unavailable.await("the recall of " + bucket.path(HOT), () -> isLocal(on, bucket, HOT), local -> local);

@@ -96,6 +96,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
                     ref.version().isEmpty() ? current(directory, container, stat) : stat);
             if (content.isPresent()) {
                 readNotes.note(context, container.ref(), version, content.get());
+                readNotes.flushIfFilling(node.directory(), node.threads());
                 return new Opened(container.account(), content.get().through(tiered, context.principal()));
             }
         }

@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 
@@ -40,6 +42,8 @@ public final class ReadNotes {
     private final Map<Version, ReadNote> lastReads = new ConcurrentHashMap<>();
     private final Map<Version, ReadCount> counts = new ConcurrentHashMap<>();
     private final LongAdder uncounted = new LongAdder();
+
+    private final AtomicBoolean flushesEarly = new AtomicBoolean();
 
     private record Version(ContainerRef container, VersionId id) {}
 
@@ -80,9 +84,26 @@ public final class ReadNotes {
         }
     }
 
+    /** Stores last reads ahead of time, so that a client that reads many objects does not leave some of them idle. */
+    void flushIfFilling(Directory directory, Executor threads) {
+        if (lastReads.size() >= MOST_KEPT / 2 && flushesEarly.compareAndSet(false, true)) {
+            threads.execute(() -> {
+                try {
+                    flushLastReads(directory);
+                } finally {
+                    flushesEarly.set(false);
+                }
+            });
+        }
+    }
+
+    private synchronized void flushLastReads(Directory directory) {
+        drain(lastReads, (container, notes) -> directory.propose(new TieringCommand.NoteReads(container, notes)));
+    }
+
     /** Writes what has been noted; what the directory does not take is forgotten. */
     public synchronized void flush(Directory directory) {
-        drain(lastReads, (container, notes) -> directory.propose(new TieringCommand.NoteReads(container, notes)));
+        flushLastReads(directory);
         drain(counts, (container, notes) -> {
             if (directory.levels().current().isAtLeast(FormatLevel.V25)) {
                 directory.propose(new TieringCommand.CountReads(container, notes));

@@ -46,6 +46,7 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.object.Stretches;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectCommand;
+import io.spillway.cluster.directory.TieringCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -240,5 +241,20 @@ class InlineObjectsTest {
         return new RemoteCopy("cold", "fingerprint", "bucket", "pack", Optional.empty(), Optional.empty(), 0,
                 metachunk.length(),
                 metachunk.length());
+    }
+
+    /** Else a rule on idle time would expire the objects whose reads did not fit. */
+    @Test
+    void lastReadsAreStoredBeforeTheirMemoryIsFull() throws Exception {
+        for (int number = 0; number < 5_000; number++) {
+            ObjectKey key = new ObjectKey("key-" + number);
+            put(key, body(1), StoreOnDisk.SINGLE);
+            directory.proposed.clear();
+            read(key, 1);
+        }
+        // Waits for the node's threads.
+        node.close();
+
+        assertThat(directory.proposed).hasAtLeastOneElementOfType(TieringCommand.NoteReads.class);
     }
 }
