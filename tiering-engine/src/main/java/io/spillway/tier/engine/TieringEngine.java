@@ -1,5 +1,6 @@
 package io.spillway.tier.engine;
 
+import io.spillway.tier.retention.RetentionKeeper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -277,6 +278,10 @@ public final class TieringEngine implements AutoCloseable {
     /** Has the remote garbage that is due now collected in the background. */
     void beginToCollect() throws ObjectStoreException {
         parts.collector().begin();
+    }
+
+    RetentionKeeper retention() {
+        return parts.retention();
     }
 
     HistoryLocks locks() {

@@ -72,8 +72,8 @@ public final class RetentionKeeper {
     public record Directory(Candidates candidates, RemoteObjects objects, ContainerBackups backups,
             FormatLevels levels, Peers peers) {}
 
-    /** What a complete walk has covered. */
-    private record Walked(long change, Set<String> targets) {}
+    /** What a complete walk has covered, with the horizon of each target. */
+    private record Walked(long change, Map<String, Instant> targets) {}
 
     private final class Bucket {
         /** By the target's fingerprint. */
@@ -252,8 +252,8 @@ public final class RetentionKeeper {
         }
     }
 
-    private static Optional<Walked> walked(long change, List<Target> targets) {
-        return Optional.of(new Walked(change, targets.stream().map(Target::fingerprint).collect(Collectors.toSet())));
+    private Optional<Walked> walked(long change, List<Target> targets) {
+        return Optional.of(new Walked(change, targets.stream().collect(Collectors.toMap(Target::fingerprint, locks::horizon, (one, _) -> one))));
     }
 
     private void lockInAll(ContainerRef container, Bucket bucket, List<Target> lockable,

@@ -1,5 +1,7 @@
 package io.spillway.tier.retention;
 
+import java.util.Collections;
+import java.util.List;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -20,6 +22,7 @@ final class TargetLocks {
     private static final Duration SUPPORT_VALID = Duration.ofMinutes(10);
     /** A target refuses a date that has passed by its own clock. */
     private static final Duration SHORTEST = Duration.ofSeconds(5);
+    private static final Duration STEP = Duration.ofDays(365);
     /** About 15 MiB, for 3 TiB in packs of the usual size. Beyond it, the target is asked for each further object at each walk. */
     private static final int REMEMBERED = 200_000;
 
@@ -54,8 +57,16 @@ final class TargetLocks {
         GONE
     }
 
-    /** Makes sure that the object is locked until this instant. */
-    Outcome lock(Target target, ExactRef ref, Instant until) throws CloudException {
+    /** The latest date that the target takes. It moves in steps, so that locks are extended once a year and not at each walk. */
+    Instant horizon(Target target) {
+        long now = clock.instant().getEpochSecond();
+        // A day less, for the target's clock.
+        return target.store().longestLock().map(longest -> Instant.ofEpochSecond(now - now % STEP.toSeconds()).plus(longest.minusDays(1))).orElse(Instant.MAX);
+    }
+
+    /** Makes sure that the object is locked until this instant, or until the {@link #horizon} if that is earlier. */
+    Outcome lock(Target target, ExactRef ref, Instant wanted) throws CloudException {
+        Instant until = Collections.min(List.of(wanted, horizon(target)));
         long name = UUID.nameUUIDFromBytes((target.fingerprint() + ref).getBytes(UTF_8)).getLeastSignificantBits();
         if (until.isBefore(clock.instant().plus(SHORTEST))
                 || locked.getOrDefault(name, Long.MIN_VALUE) >= until.toEpochMilli()) {

@@ -1,5 +1,8 @@
 package io.spillway.tier.engine;
 
+import java.time.temporal.ChronoUnit;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cloud.api.TargetIdentity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class HistoryLocksTest extends EngineScenario {
     private static final Duration HISTORY = Duration.ofDays(14);
+    private static final Duration LONGEST = Duration.ofDays(3000);
     private static final PolicyVersion LOCKING = Policies.version(1, """
             apiVersion: spillway/v1
             policy: archive
@@ -41,6 +46,7 @@ class HistoryLocksTest extends EngineScenario {
     private final Map<String, Instant> locks = new ConcurrentHashMap<>();
     private final AtomicInteger requests = new AtomicInteger();
     private volatile boolean permitted = true;
+    private volatile boolean isBucket;
 
     /** Adds object lock to a folder. */
     private final class Locking extends ForwardingCloudStore {
@@ -49,14 +55,30 @@ class HistoryLocksTest extends EngineScenario {
         }
 
         @Override
-        public boolean retain(ExactRef ref, Instant until) throws CloudException {
+        public Optional<Duration> longestLock() {
+        return Optional.of(LONGEST);
+    }
+
+    @Override
+    public boolean retain(ExactRef ref, Instant until) throws CloudException {
             requests.incrementAndGet();
-            if (!permitted) {
+            if (!permitted || until.isAfter(now().plus(LONGEST))) {
                 throw new CloudException.Refused("locking", "not permitted");
             }
             StoredObject _ = super.recorded(ref.ref());
             locks.merge(ref.key().value(), until, (a, b) -> a.isAfter(b) ? a : b);
             return true;
+        }
+
+        @Override
+        public ObjectLockSupport objectLock() {
+            return ObjectLockSupport.AVAILABLE;
+        }
+
+        @Override
+        public TargetIdentity identity() {
+            TargetIdentity folder = super.identity();
+            return isBucket ? new TargetIdentity("b2", "", folder.container(), folder.prefix(), Optional.of(folder.fingerprint())) : folder;
         }
 
         @Override
@@ -169,5 +191,30 @@ class HistoryLocksTest extends EngineScenario {
 
         allIsLockedForTheHistory();
         assertThat(node.engine().alarms()).isEmpty();
+    }
+
+    @Test
+    void aRetentionBeyondTheTargetsLongestLockIsReachedInSteps() throws Exception {
+        isBucket = true;
+        Instant until = now().plus(Duration.ofDays(3653)).truncatedTo(ChronoUnit.SECONDS);
+        var store = node.cluster().store();
+        store.setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
+        store.setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
+        store.lock(node.context(), TestNode.ref("k"), new ObjectLock.Change.Retain(Optional.of(new ObjectLock.Retention(ObjectLock.Mode.COMPLIANCE, until))), ObjectLock.Bypass.NONE);
+        tier();
+        assertThat(node.settle(monthAhead())).isTrue();
+        node.engine().retention().look();
+
+        assertThat(List.of(remoteKeys().getFirst(), newestBackup(), TargetOwnership.MARKER.value()))
+                .allSatisfy(key -> assertThat(locks.get(key)).as(key).isAfter(now().plus(Duration.ofDays(2500))));
+
+        node.clock().advance(Duration.ofDays(1100));
+        // A bucket rests after a walk.
+        while (locks.get(remoteKeys().getFirst()).isBefore(until)) {
+            node.engine().retention().look();
+            Thread.sleep(20);
+        }
+        assertThat(List.of(remoteKeys().getFirst(), newestBackup(), TargetOwnership.MARKER.value()))
+                .allSatisfy(key -> assertThat(locks).containsEntry(key, until));
     }
 }

@@ -1,5 +1,7 @@
 package io.spillway.cloud.api;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.time.Instant;
 
 import io.spillway.cloud.api.CloudRef.ExactRef;
@@ -19,6 +21,11 @@ public interface CloudRetention {
     /** Asks the target at each call: object lock can be enabled on a bucket at any time. */
     default ObjectLockSupport objectLock() throws CloudException {
         return ObjectLockSupport.NOT_ENABLED;
+    }
+
+    /** How far ahead a lock may end, if the service has a limit that a retention can exceed. It is several years. */
+    default Optional<Duration> longestLock() {
+        return Optional.empty();
     }
 
     /**

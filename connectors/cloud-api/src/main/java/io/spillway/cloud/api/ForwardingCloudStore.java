@@ -1,5 +1,6 @@
 package io.spillway.cloud.api;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -69,6 +70,11 @@ public abstract class ForwardingCloudStore extends ForwardingCloudReader impleme
     @Override
     public ObjectLockSupport objectLock() throws CloudException {
         return store.objectLock();
+    }
+
+    @Override
+    public Optional<Duration> longestLock() {
+        return store.longestLock();
     }
 
     @Override

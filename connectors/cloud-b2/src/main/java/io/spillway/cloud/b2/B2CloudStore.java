@@ -1,5 +1,6 @@
 package io.spillway.cloud.b2;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -134,6 +135,12 @@ public final class B2CloudStore implements CloudStore {
     @Override
     public ObjectLockSupport objectLock() throws CloudException {
         return retention.support();
+    }
+
+    @Override
+    public Optional<Duration> longestLock() {
+        // Backblaze's guide to Object Lock.
+        return Optional.of(Duration.ofDays(3000));
     }
 
     @Override

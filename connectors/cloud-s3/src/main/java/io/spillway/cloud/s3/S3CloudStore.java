@@ -1,5 +1,6 @@
 package io.spillway.cloud.s3;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -171,6 +172,12 @@ public final class S3CloudStore implements CloudStore {
     @Override
     public ObjectLockSupport objectLock() throws CloudException {
         return new S3Retention(bucket, reads).support();
+    }
+
+    @Override
+    public Optional<Duration> longestLock() {
+        // B2 has its limit behind its S3 API too.
+        return identity().endpoint().contains(".backblazeb2.com") ? Optional.of(Duration.ofDays(3000)) : Optional.empty();
     }
 
     @Override
