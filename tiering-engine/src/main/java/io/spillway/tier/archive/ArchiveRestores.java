@@ -142,7 +142,7 @@ public final class ArchiveRestores {
         }
         List<String> members = TargetRecords.members(copy.target());
         if (members.stream().flatMap(name -> targets.find(name).stream())
-                .noneMatch(member -> ObjectStat.isArchive(member.storageClass()))) {
+                .noneMatch(member -> ObjectStat.mayArchive(member.storageClass()))) {
             return false;
         }
         Held held = held(subject);

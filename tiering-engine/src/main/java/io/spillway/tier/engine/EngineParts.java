@@ -141,6 +141,6 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
 
     private static boolean isArchive(Targets targets, String name) {
         return TargetRecords.members(name).stream().flatMap(member -> targets.find(member).stream())
-                .anyMatch(member -> ObjectStat.isArchive(member.storageClass()));
+                .anyMatch(member -> ObjectStat.mayArchive(member.storageClass()));
     }
 }

@@ -291,7 +291,7 @@ public final class MoveOut {
                 if (source.isPresent() && container.isPresent()) {
                     // A lone object in an archive class takes the way that keeps track of its restore.
                     boolean far = source.get().store().line().isPresent()
-                            && !ObjectStat.isArchive(source.get().storageClass());
+                            && !ObjectStat.mayArchive(source.get().storageClass());
                     boolean _ = fetch(source.get(), holder.getValue(), far ? 1 : 2, fetched);
                 }
             }

@@ -185,7 +185,11 @@ public final class TestNode implements AutoCloseable {
 
         /** With packs that are in an archive class. */
         public Setup withArchive(ArchivingCloud cloud) {
-            return new Setup(target, clock, failpoints, cloud, packs, keys, "GLACIER", audit, compression, metachunk);
+            return withArchive(cloud, "GLACIER");
+        }
+
+        public Setup withArchive(ArchivingCloud cloud, String itsClass) {
+            return new Setup(target, clock, failpoints, cloud, packs, keys, itsClass, audit, compression, metachunk);
         }
     }
 

@@ -65,12 +65,17 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
 
     /** Whether restores of the bytes may be known: of two targets, whose names are the class, one may be an archive. */
     public boolean mayBeRestored() {
-        return isArchived() || storageClass.indexOf('+') > 0;
+        return mayArchive(storageClass) || storageClass.indexOf('+') > 0;
     }
 
     /** Whether bytes of this class have to be restored before they are read. */
     public static boolean isArchive(String storageClass) {
         return ARCHIVES.contains(storageClass);
+    }
+
+    /** Whether bytes of this class may have to be restored. Of Intelligent-Tiering, only the target knows. */
+    public static boolean mayArchive(String storageClass) {
+        return isArchive(storageClass) || storageClass.equals("INTELLIGENT_TIERING");
     }
 
     public VersionId version() {
