@@ -52,6 +52,8 @@ public final class Libfuse {
     };
 
     final FuseBuilder builder;
+    /** Whether it has {@code max_threads}, and with it a limit of ten. Both came with libfuse 3.12. */
+    final boolean limitsThreads;
     private final GetContext context;
     private final InvalidatePath invalidation;
 
@@ -75,6 +77,7 @@ public final class Libfuse {
         builder = Fuse.builder();
         builder.setLibraryPath(library.toString());
         SymbolLookup symbols = SymbolLookup.libraryLookup(library, Arena.global());
+        limitsThreads = symbols.find("fuse_loop_cfg_set_max_threads").isPresent();
         context = MethodHandleProxies.asInterfaceInstance(GetContext.class,
                 Linker.nativeLinker().downcallHandle(symbols.findOrThrow("fuse_get_context"),
                         FunctionDescriptor.of(ADDRESS)));

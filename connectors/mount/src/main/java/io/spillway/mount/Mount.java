@@ -22,6 +22,9 @@ public final class Mount {
     /** The largest FUSE request. */
     private static final String READ_AHEAD_KIB = "1024";
 
+    /** Each slow read or close holds a thread, and {@code ls} needs one too. They start on demand. */
+    private static final int MAX_THREADS = 64;
+
     private final Path folder;
     private final OpenFiles files;
     private final Fuse fuse;
@@ -54,6 +57,9 @@ public final class Mount {
         fuse = libfuse.build(new Operations(libfuse, bucket, tree, files));
         List<String> all = new ArrayList<>(List.of("default_permissions", "noatime", "subtype=spillway",
                 "fsname=" + source.replace("\\", "\\\\").replace(",", "\\,"), KernelNames.MOUNT_OPTIONS));
+        if (libfuse.limitsThreads) {
+            all.add("max_threads=" + MAX_THREADS);
+        }
         all.addAll(options);
         try {
             fuse.mount("spillway", this.folder, "-o", String.join(",", all));
