@@ -1,5 +1,8 @@
 package io.spillway.tiering.target;
 
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cloud.api.provider.TargetProvider;
+import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,6 +28,7 @@ public final class MountMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MountMonitor.class);
     private static final String ALARM = "folder targets";
     private static final String LACKS = "lacks-folders/";
+    private static final String DENIED = LACKS + "denied/";
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     /** Looks in a row before it gives way. If a share is gone for all nodes, they have told so by then. */
     private static final int SURE_AFTER = 3;
@@ -70,12 +74,17 @@ public final class MountMonitor implements AutoCloseable {
     private void look() throws InterruptedException, ObjectStoreException {
         List<TargetRecord> folders = records.list().stream().filter(TargetProviders::isFolder)
                 .filter(target -> !TargetRequest.isIdle(target)).toList();
-        long lacks = folders.stream().filter(folder -> !providers.of(folder).isMounted(folder.settings())).count();
+        List<TargetProvider.Mount> mounts = folders.stream().map(folder -> providers.of(folder).mount(folder.settings())).toList();
+        long lacks = mounts.stream().filter(mount -> mount != TargetProvider.Mount.USABLE).count();
         if (Thread.interrupted()) {
             throw new InterruptedException("the node is stopping");
         }
         if (lacks != toldBy(self)) {
             directory.texts().keep(LACKS + self, String.valueOf(lacks));
+        }
+        boolean denied = mounts.contains(TargetProvider.Mount.ACCESS_DENIED);
+        if (denied != isDenied(self) && directory.levels().current().isAtLeast(FormatLevel.V25)) {
+            directory.texts().keep(DENIED + self, String.valueOf(denied));
         }
         updateAlarm(folders);
         lacking = lacks > 0 ? lacking + 1 : 0;
@@ -89,24 +98,36 @@ public final class MountMonitor implements AutoCloseable {
         directory.groups().mayLead(better.isEmpty());
         if (!better.isEmpty() && resting == 0 && directory.leads()) {
             LOG.warn(
-                    "the folder of a target is not mounted on this node, so it gives up leadership. Mount it here too");
+                    "the folder of a target is not mounted on this node{}, so it gives up leadership. Mount it here too",
+ denied ? " with permission for its user" : "");
             resting = REST;
             directory.handOver(better::contains);
         }
     }
 
+    private List<String> addresses(Predicate<NodeId> wanted) {
+        return directory.members().stream().filter(member -> wanted.and(conscience::reaches).test(GroupMember.nodeOf(member.name())))
+                .map(member -> GroupMember.addressOf(member).toString()).sorted().toList();
+    }
+
+    private boolean isDenied(NodeId node) {
+        return directory.texts().find(DENIED + node).filter(Boolean::parseBoolean).isPresent();
+    }
+
     private void updateAlarm(List<TargetRecord> folders) {
-        List<String> nodes = directory.members().stream().filter(member -> {
-            NodeId node = GroupMember.nodeOf(member.name());
-            return conscience.reaches(node) && toldBy(node) > 0;
-        }).map(member -> GroupMember.addressOf(member).toString()).sorted().toList();
+        List<String> nodes = addresses(node -> toldBy(node) > 0);
+        List<String> denied = addresses(this::isDenied);
+        String names = folders.stream().map(TargetRecord::name).collect(Collectors.joining(" or "));
         if (nodes.isEmpty() || folders.isEmpty()) {
             alarms.clear(ALARM);
+        } else if (!denied.isEmpty()) {
+            alarms.raise(ALARM, ("permission to read the folder of target %s is denied on %s. Run all nodes under the UID that owns the folder:"
+                    + " compare \"id spillway\" with \"ls -ln\"").formatted(names, String.join(", ", denied)));
         } else {
             alarms.raise(ALARM,
                     "the folder of target %s is not mounted on %d of %d nodes (%s), which cannot read or move its objects. Mount it there"
                             .formatted(
-                                    folders.stream().map(TargetRecord::name).collect(Collectors.joining(" or ")),
+                                    names,
                                     nodes.size(), conscience.nodes(), String.join(", ", nodes)));
         }
     }

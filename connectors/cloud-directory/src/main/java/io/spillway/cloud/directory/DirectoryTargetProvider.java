@@ -1,5 +1,6 @@
 package io.spillway.cloud.directory;
 
+import java.nio.file.AccessDeniedException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -40,12 +41,14 @@ public final class DirectoryTargetProvider implements TargetProvider {
 
     /** Whether the folder of a target has its marker on this node. */
     @Override
-    public boolean isMounted(Map<String, String> settings) {
+    public Mount mount(Map<String, String> settings) {
         DirectoryTarget target = target(settings);
         try {
-            return timed(target.root(), () -> DirectoryCloudStore.idOf(target.root())).equals(Optional.of(target.id()));
+            return timed(target.root(), () -> DirectoryCloudStore.idOf(target.root())).equals(Optional.of(target.id())) ? Mount.USABLE : Mount.MISSING;
+        } catch (AccessDeniedException _) {
+            return Mount.ACCESS_DENIED;
         } catch (IOException _) {
-            return false;
+            return Mount.MISSING;
         }
     }
 

@@ -71,9 +71,14 @@ public interface TargetProvider {
         return true;
     }
 
-    /** Whether this node has the mount that the target needs. A hung share counts as missing, after some seconds. */
-    default boolean isMounted(Map<String, String> settings) {
-        return true;
+    /** Whether a node can use the mount that a target needs. */
+    enum Mount {
+        USABLE, MISSING, ACCESS_DENIED
+    }
+
+    /** Looks at the target's mount on this node. A hung share counts as missing, after some seconds. */
+    default Mount mount(Map<String, String> settings) {
+        return Mount.USABLE;
     }
 
     /** Describes the location in one line. */
