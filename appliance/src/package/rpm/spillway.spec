@@ -27,7 +27,10 @@ mkdir -p "%{buildroot}/var/lib/spillway"
 %pre
 %include %{_sourcedir}/check-format.sh
 if ! getent passwd spillway >/dev/null; then
-    useradd --system --user-group --home-dir /var/lib/spillway --no-create-home --shell /sbin/nologin spillway
+    # NFS authorises by number, so all nodes should have the same one.
+    uid=
+    getent passwd 9320 >/dev/null || uid=9320
+    useradd --system ${uid:+--uid "$uid" --key SYS_UID_MAX="$uid"} --user-group --home-dir /var/lib/spillway --no-create-home --shell /sbin/nologin spillway
 fi
 # An upgrade is about to replace the jars of the running service.
 if [ "$1" -gt 1 ] && [ -d /run/systemd/system ]; then systemctl stop spillway.service; fi

@@ -19,6 +19,8 @@ metadata:
   labels: {{- include "spillway.labels" . | nindent 4 }}
 spec:
   sessionAffinity: ClientIP
+  # The dashboard must stay reachable when no pod is ready, to show why.
+  publishNotReadyAddresses: true
   selector: {{- include "spillway.selector" . | nindent 4 }}
   ports:
     - {name: admin, port: 9321, targetPort: admin}

@@ -15,6 +15,8 @@ spec:
   replicas: {{ $replicas }}
   # No pod of a cluster becomes ready alone.
   podManagementPolicy: Parallel
+  # The other nodes learn a restarted pod's new address before the next pod stops.
+  minReadySeconds: 60
   selector:
     matchLabels: {{- include "spillway.selector" . | nindent 6 }}
   template:
@@ -25,7 +27,7 @@ spec:
       serviceAccountName: {{ .Values.serviceAccountName | quote }}
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 100
       securityContext: {{ toJson .Values.podSecurityContext }}
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
@@ -95,6 +97,10 @@ spec:
             httpGet: {path: /health/ready, port: admin, scheme: {{ $scheme }}}
             periodSeconds: 5
             timeoutSeconds: 5
+          # Kubernetes removes the endpoint while it stops the pod, so connections still arrive for some seconds.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "10"]}
           resources: {{ toJson .Values.resources }}
           securityContext:
             readOnlyRootFilesystem: true

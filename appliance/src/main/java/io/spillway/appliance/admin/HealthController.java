@@ -41,7 +41,7 @@ class HealthController {
         return new HealthAnswer("live");
     }
 
-    /** 200 if objects can be written and read now, else 503. */
+    /** 200 if objects can be read and deleted now, else 503. A full store stays ready. */
     @Get("/ready")
     @Needs(Role.ANYONE)
     HttpResponse<HealthAnswer> ready() {
@@ -60,9 +60,10 @@ class HealthController {
             if (!status.writable()) {
                 return unready("the directory takes no writes; spillway status tells why");
             }
-            return status.volumes().stream().anyMatch(volume -> volume.score() > 0)
+            // Full volumes are full for all nodes, which would leave the load balancer together.
+            return status.volumes().stream().anyMatch(volume -> volume.capacityBytes() > 0)
                     ? HttpResponse.ok(new HealthAnswer("ready"))
-                    : unready("no volume takes new objects; spillway status tells why");
+                    : unready("no volume is available; spillway status tells why");
         } catch (ObjectStoreException _) {
             return unready("the directory does not answer; the log tells why");
         }

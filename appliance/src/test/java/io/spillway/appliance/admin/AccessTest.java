@@ -40,11 +40,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Who gets in, how far, and what is written about it. */
+@Isolated // It changes the view that other tests share.
 class AccessTest {
     private static final String OWNER = "the-token-of-this-test";
     /** Never reached: a client that sends just when its connection is closed gets no response. */
@@ -162,6 +164,16 @@ class AccessTest {
                     .isEqualTo(401);
             assertThat(HTTP.send(HttpRequest.newBuilder(metrics).header("Authorization", "Bearer " + OWNER).build(),
                     BodyHandlers.ofString()).body()).contains("spillway_volume_score");
+        }
+    }
+
+    @Test
+    void aFullStoreStaysReadySoThatClientsCanDelete() throws Exception {
+        OneObjectView.full = true;
+        try {
+            assertThat(send("GET", "/health/ready", "", "").statusCode()).isEqualTo(200);
+        } finally {
+            OneObjectView.full = false;
         }
     }
 

@@ -66,11 +66,13 @@ public final class OneObjectView implements ClusterView {
 
     /** Whether the directory takes writes. */
     public static volatile boolean writable = true;
+    public static volatile boolean full;
 
     @Override
     public ClusterStatus status() {
         return new ClusterStatus(CLUSTER, POLICY, List.of(new AccountUsage(ACCOUNT, 1, new Usage(1, 30, 0, 0))),
-                List.of(new VolumeReport(NODE, VOLUME, 97, 2L << 30, 1L << 30, false, "in service")),
+                List.of(new VolumeReport(NODE, VOLUME, full ? 0 : 97, 2L << 30, full ? 0 : 1L << 30, false,
+                        "in service")),
                 List.of(new NodeReport(NODE, 100, 100, false, List.of())), writable, List.of(), Optional.empty());
     }
 

@@ -104,7 +104,9 @@ final class Prover {
                 case WHOLE -> whole(object, ref);
             }, now, Optional.empty());
         } catch (CloudException.Archived _) {
-            return ObjectStat.mayArchive(target.storageClass()) ? new Proof(Grade.DIGEST, now, Optional.empty()) : doubt(held, Cause.ARCHIVED, now);
+            return ObjectStat.mayArchive(target.storageClass())
+                    ? new Proof(Grade.DIGEST, now, Optional.empty())
+                    : doubt(held, Cause.ARCHIVED, now);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             return failed(held, e, now);
         }

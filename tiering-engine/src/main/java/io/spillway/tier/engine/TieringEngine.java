@@ -1,6 +1,5 @@
 package io.spillway.tier.engine;
 
-import io.spillway.tier.retention.RetentionKeeper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -51,6 +50,7 @@ import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.retention.HistoryLocks;
 import io.spillway.tier.retention.RetentionGaps;
+import io.spillway.tier.retention.RetentionKeeper;
 import io.spillway.tier.run.IntentCounts;
 import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.run.RequestedMoves;

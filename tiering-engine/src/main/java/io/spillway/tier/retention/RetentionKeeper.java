@@ -253,7 +253,8 @@ public final class RetentionKeeper {
     }
 
     private Optional<Walked> walked(long change, List<Target> targets) {
-        return Optional.of(new Walked(change, targets.stream().collect(Collectors.toMap(Target::fingerprint, locks::horizon, (one, _) -> one))));
+        return Optional.of(new Walked(change,
+                targets.stream().collect(Collectors.toMap(Target::fingerprint, locks::horizon, (one, _) -> one))));
     }
 
     private void lockInAll(ContainerRef container, Bucket bucket, List<Target> lockable,

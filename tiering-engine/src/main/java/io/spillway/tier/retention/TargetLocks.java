@@ -1,10 +1,10 @@
 package io.spillway.tier.retention;
 
-import java.util.Collections;
-import java.util.List;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,7 +61,9 @@ final class TargetLocks {
     Instant horizon(Target target) {
         long now = clock.instant().getEpochSecond();
         // A day less, for the target's clock.
-        return target.store().longestLock().map(longest -> Instant.ofEpochSecond(now - now % STEP.toSeconds()).plus(longest.minusDays(1))).orElse(Instant.MAX);
+        return target.store().longestLock()
+                .map(longest -> Instant.ofEpochSecond(now - now % STEP.toSeconds()).plus(longest.minusDays(1)))
+                .orElse(Instant.MAX);
     }
 
     /** Makes sure that the object is locked until this instant, or until the {@link #horizon} if that is earlier. */

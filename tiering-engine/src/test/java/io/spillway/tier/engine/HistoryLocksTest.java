@@ -1,10 +1,8 @@
 package io.spillway.tier.engine;
 
-import java.time.temporal.ChronoUnit;
-import io.spillway.cluster.api.object.ObjectLock;
-import io.spillway.cloud.api.TargetIdentity;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,12 +18,14 @@ import io.spillway.cloud.api.CloudRemover.Removal;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.ForwardingCloudStore;
 import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.TargetIdentity;
 import io.spillway.cloud.api.owner.TargetOwnership;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
-import io.spillway.cluster.api.object.Containers.Versioning;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,11 +56,11 @@ class HistoryLocksTest extends EngineScenario {
 
         @Override
         public Optional<Duration> longestLock() {
-        return Optional.of(LONGEST);
-    }
+            return Optional.of(LONGEST);
+        }
 
-    @Override
-    public boolean retain(ExactRef ref, Instant until) throws CloudException {
+        @Override
+        public boolean retain(ExactRef ref, Instant until) throws CloudException {
             requests.incrementAndGet();
             if (!permitted || until.isAfter(now().plus(LONGEST))) {
                 throw new CloudException.Refused("locking", "not permitted");
@@ -78,7 +78,10 @@ class HistoryLocksTest extends EngineScenario {
         @Override
         public TargetIdentity identity() {
             TargetIdentity folder = super.identity();
-            return isBucket ? new TargetIdentity("b2", "", folder.container(), folder.prefix(), Optional.of(folder.fingerprint())) : folder;
+            return isBucket
+                    ? new TargetIdentity("b2", "", folder.container(), folder.prefix(),
+                            Optional.of(folder.fingerprint()))
+                    : folder;
         }
 
         @Override
@@ -200,7 +203,9 @@ class HistoryLocksTest extends EngineScenario {
         var store = node.cluster().store();
         store.setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
         store.setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
-        store.lock(node.context(), TestNode.ref("k"), new ObjectLock.Change.Retain(Optional.of(new ObjectLock.Retention(ObjectLock.Mode.COMPLIANCE, until))), ObjectLock.Bypass.NONE);
+        store.lock(node.context(), TestNode.ref("k"),
+                new ObjectLock.Change.Retain(Optional.of(new ObjectLock.Retention(ObjectLock.Mode.COMPLIANCE, until))),
+                ObjectLock.Bypass.NONE);
         tier();
         assertThat(node.settle(monthAhead())).isTrue();
         node.engine().retention().look();

@@ -1,15 +1,17 @@
 package io.spillway.tier.engine;
 
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.node.ArchivingCloud;
 import io.spillway.tier.node.TestNode;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** A bucket that has moved the packs to an archive tier, although their class reads at once. */
 class IntelligentTieringTest extends EngineScenario {

@@ -1,12 +1,12 @@
 package io.spillway.tiering.target;
 
-import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cloud.api.provider.TargetProvider;
-import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import io.spillway.cloud.api.provider.TargetProvider;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -74,7 +74,8 @@ public final class MountMonitor implements AutoCloseable {
     private void look() throws InterruptedException, ObjectStoreException {
         List<TargetRecord> folders = records.list().stream().filter(TargetProviders::isFolder)
                 .filter(target -> !TargetRequest.isIdle(target)).toList();
-        List<TargetProvider.Mount> mounts = folders.stream().map(folder -> providers.of(folder).mount(folder.settings())).toList();
+        List<TargetProvider.Mount> mounts = folders.stream()
+                .map(folder -> providers.of(folder).mount(folder.settings())).toList();
         long lacks = mounts.stream().filter(mount -> mount != TargetProvider.Mount.USABLE).count();
         if (Thread.interrupted()) {
             throw new InterruptedException("the node is stopping");
@@ -99,14 +100,15 @@ public final class MountMonitor implements AutoCloseable {
         if (!better.isEmpty() && resting == 0 && directory.leads()) {
             LOG.warn(
                     "the folder of a target is not mounted on this node{}, so it gives up leadership. Mount it here too",
- denied ? " with permission for its user" : "");
+                    denied ? " with permission for its user" : "");
             resting = REST;
             directory.handOver(better::contains);
         }
     }
 
     private List<String> addresses(Predicate<NodeId> wanted) {
-        return directory.members().stream().filter(member -> wanted.and(conscience::reaches).test(GroupMember.nodeOf(member.name())))
+        return directory.members().stream()
+                .filter(member -> wanted.and(conscience::reaches).test(GroupMember.nodeOf(member.name())))
                 .map(member -> GroupMember.addressOf(member).toString()).sorted().toList();
     }
 
@@ -121,8 +123,9 @@ public final class MountMonitor implements AutoCloseable {
         if (nodes.isEmpty() || folders.isEmpty()) {
             alarms.clear(ALARM);
         } else if (!denied.isEmpty()) {
-            alarms.raise(ALARM, ("permission to read the folder of target %s is denied on %s. Run all nodes under the UID that owns the folder:"
-                    + " compare \"id spillway\" with \"ls -ln\"").formatted(names, String.join(", ", denied)));
+            alarms.raise(ALARM,
+                    ("permission to read the folder of target %s is denied on %s. Run all nodes under the UID that owns the folder:"
+                            + " compare \"id spillway\" with \"ls -ln\"").formatted(names, String.join(", ", denied)));
         } else {
             alarms.raise(ALARM,
                     "the folder of target %s is not mounted on %d of %d nodes (%s), which cannot read or move its objects. Mount it there"

@@ -1,8 +1,8 @@
 package io.spillway.cloud.api;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.time.Instant;
+import java.util.Optional;
 
 import io.spillway.cloud.api.CloudRef.ExactRef;
 

@@ -1,7 +1,7 @@
 package io.spillway.cloud.api;
 
-import java.time.Duration;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

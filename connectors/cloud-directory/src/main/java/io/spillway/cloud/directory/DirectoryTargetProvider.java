@@ -1,7 +1,7 @@
 package io.spillway.cloud.directory;
 
-import java.nio.file.AccessDeniedException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -44,7 +44,9 @@ public final class DirectoryTargetProvider implements TargetProvider {
     public Mount mount(Map<String, String> settings) {
         DirectoryTarget target = target(settings);
         try {
-            return timed(target.root(), () -> DirectoryCloudStore.idOf(target.root())).equals(Optional.of(target.id())) ? Mount.USABLE : Mount.MISSING;
+            return timed(target.root(), () -> DirectoryCloudStore.idOf(target.root())).equals(Optional.of(target.id()))
+                    ? Mount.USABLE
+                    : Mount.MISSING;
         } catch (AccessDeniedException _) {
             return Mount.ACCESS_DENIED;
         } catch (IOException _) {

@@ -1,7 +1,7 @@
 package io.spillway.cloud.s3;
 
-import java.time.Duration;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -177,7 +177,9 @@ public final class S3CloudStore implements CloudStore {
     @Override
     public Optional<Duration> longestLock() {
         // B2 has its limit behind its S3 API too.
-        return identity().endpoint().contains(".backblazeb2.com") ? Optional.of(Duration.ofDays(3000)) : Optional.empty();
+        return identity().endpoint().contains(".backblazeb2.com")
+                ? Optional.of(Duration.ofDays(3000))
+                : Optional.empty();
     }
 
     @Override
