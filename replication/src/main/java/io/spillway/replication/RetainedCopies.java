@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -183,7 +184,8 @@ final class RetainedCopies {
             try (ObjectContent content = members.reader().get(context,
                     new ObjectRef(bucket, version.key(), Optional.of(version.version())))) {
                 members.requireKey(context, content.stat());
-                content.select(new ByteRange(at, version.length() - at));
+                // Authentication tags make it longer than the version. The turn that passes that length reads to the end.
+                content.select(new ByteRange(at, Envelope.storedSize(content.stat()) - at));
                 ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
                 int count = content.read(buffer);
                 while (count >= 0) {

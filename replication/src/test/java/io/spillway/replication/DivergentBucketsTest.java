@@ -79,6 +79,19 @@ class DivergentBucketsTest extends TwoSites {
     }
 
     @Test
+    void anEncryptedObjectIsTakenWithItsTagsAndItsBucket() throws Exception {
+        a.create("solo");
+        a.put("solo", SiteOnDisk.ENCRYPTED, new byte[20_000]);
+        b.pair().promote(true);
+        rejoin(1);
+
+        assertThat(take(new DivergenceQuery(Optional.of(SOLO), Optional.of(new ObjectKey(SiteOnDisk.ENCRYPTED)), "",
+                Optional.empty()))).isEmpty();
+
+        assertThat(b.read("solo", SiteOnDisk.ENCRYPTED)).isEqualTo(new byte[20_000]);
+    }
+
+    @Test
     void objectsWaitIfAClientHasCreatedTheBucketAgainWithOtherPermissions() throws Exception {
         a.create("solo");
         a.store().configure(context(), SOLO, BucketAccess.POLICY, deny(SOLO));

@@ -11,6 +11,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.CipherFormat;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -164,7 +165,8 @@ class FormatLevelsOfSitesTest extends TwoSites {
 
     /** Writes the metadata of such an object, without its 50 GiB. */
     private static ObjectHead putTenThousandParts(SiteOnDisk site) throws Exception {
-        var envelope = new Envelope(Encryption.S3, Envelope.KeyHolder.VAULT, "key:wrapped", "n".repeat(120_000));
+        var envelope = new Envelope(CipherFormat.CTR, Encryption.S3, Envelope.KeyHolder.VAULT, "key:wrapped",
+                "n".repeat(120_000));
         ObjectAttributes attributes = Envelope.replace(ObjectAttributes.NONE, Optional.of(envelope))
                 .withSystem("parts-crc32", Optional.of("c".repeat(53_336)));
         var head = new ObjectHead(new ObjectKey("k"), 1, "etag-10000", attributes, List.of(),
@@ -179,6 +181,20 @@ class FormatLevelsOfSitesTest extends TwoSites {
                 () -> site.node().directory().findContainer(new ContainerName(BUCKET)).isPresent()
                         && site.node().directory().exact(ref(site), head.key(), VersionId.NULL)
                                 .filter(found -> found.head().equals(head)).isPresent());
+    }
+
+    @Test
+    void authenticatedCiphertextWaitsForLevel25AndArrivesWithItsTags() throws Exception {
+        pairWithLevel23();
+        b.node().directory().propose(new NamespaceCommand.RaiseLevel(24)).applied();
+        for (int size : List.of(100, 20_000, 1 << 20)) {
+            a.put(BUCKET, SiteOnDisk.ENCRYPTED + size, new byte[size]);
+        }
+        SiteOnDisk.await("the reason",
+                () -> a.pair().status().toString().contains("level 25, and the other site has level 24"));
+        assertThat(holds(b, SiteOnDisk.ENCRYPTED + 100)).isFalse();
+        b.node().directory().propose(new NamespaceCommand.RaiseLevel(25)).applied();
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
     }
 
     @Test

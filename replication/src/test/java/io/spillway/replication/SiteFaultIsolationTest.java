@@ -10,6 +10,7 @@ import java.util.Set;
 
 import io.spillway.cluster.account.SealedIdentities;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.CipherFormat;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -104,7 +105,8 @@ class SiteFaultIsolationTest extends TwoSites {
     @Test
     void aVersionWithoutItsKeyStaysLateAfterAFailover() throws Exception {
         a.create(BUCKET);
-        var envelope = new Envelope(Encryption.S3, Envelope.KeyHolder.BUILT_IN, "lost:wrapped", "n".repeat(12));
+        var envelope = new Envelope(CipherFormat.CTR, Encryption.S3, Envelope.KeyHolder.BUILT_IN, "lost:wrapped",
+                "n".repeat(12));
         a.node().rewrites().putStored(context(), NAME, new ObjectHead(new ObjectKey("k"), 1, "etag",
                 Envelope.replace(ObjectAttributes.NONE, Optional.of(envelope)), List.of(),
                 new StoragePolicyName("single"), List.of()),

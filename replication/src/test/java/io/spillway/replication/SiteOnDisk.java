@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import javax.crypto.spec.SecretKeySpec;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -53,6 +54,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -91,6 +93,8 @@ import org.jspecify.annotations.Nullable;
  * One site of a pair in a folder, or one node of it: a real node, and a real HTTP server as its door, which can fail as a test wants.
  */
 final class SiteOnDisk implements AutoCloseable {
+    /** Keys with this prefix are written and read with SSE-C. */
+    static final String ENCRYPTED = "sse-";
     static final AccountName ACCOUNT = new AccountName("default");
     /** A site that is busy with other tests is not silent; {@link #skip} makes one so. */
     static final ChangeSender.Timeouts QUICK = new ChangeSender.Timeouts(Duration.ofSeconds(3),
@@ -404,8 +408,15 @@ final class SiteOnDisk implements AutoCloseable {
         store().createContainer(context(), new ContainerName(bucket), Optional.empty());
     }
 
+    private static RequestContext contextOf(String key) {
+        return key.startsWith(ENCRYPTED)
+                ? context().with(new Encryption.Request(Optional.of(Encryption.CUSTOMER),
+                        Optional.of(new SecretKeySpec(new byte[32], "AES")), Optional.empty()))
+                : context();
+    }
+
     ObjectStat put(String bucket, String key, byte[] body) throws Exception {
-        return store().put(context(), new PutRequest(new ContainerName(bucket), new ObjectKey(key),
+        return store().put(contextOf(key), new PutRequest(new ContainerName(bucket), new ObjectKey(key),
                 ObjectAttributes.NONE, Set.of(), Optional.empty(), WriteCondition.ALWAYS), new Bytes(body));
     }
 
@@ -447,7 +458,7 @@ final class SiteOnDisk implements AutoCloseable {
     }
 
     byte[] read(ObjectRef ref) throws Exception {
-        try (ObjectContent content = store().get(context(), ref)) {
+        try (ObjectContent content = store().get(contextOf(ref.key().value()), ref)) {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
             while (content.read(buffer.clear()) >= 0) {

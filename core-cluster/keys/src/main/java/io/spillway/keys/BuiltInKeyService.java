@@ -31,10 +31,10 @@ public final class BuiltInKeyService implements KeyService {
     }
 
     @Override
-    public DataKey generate(AccountName account, String keyId) throws ObjectStoreException {
+    public DataKey generate(AccountName account, String keyId, int bytes) throws ObjectStoreException {
         Optional<EncryptionKey> known = known(account);
         EncryptionKey key = known.isPresent() ? known.get() : replicate(account);
-        DataKey made = DataKey.generate(new SecretKeySpec(key.secret(), "AES"));
+        DataKey made = DataKey.generate(new SecretKeySpec(key.secret(), "AES"), bytes);
         return new DataKey(made.key(), key.id() + ":" + made.wrapped());
     }
 

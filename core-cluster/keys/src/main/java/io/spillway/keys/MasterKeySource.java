@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.SecretKey;
 
+import io.spillway.cluster.api.encryption.DataKey;
 import io.spillway.cluster.api.encryption.KeyService;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -49,7 +50,8 @@ public final class MasterKeySource {
             return Plain.of(key);
         }
         try {
-            return new Wrapped(vault.orElseThrow().generate(AccountName.DEFAULT, vaultKey.get()).wrapped());
+            return new Wrapped(
+                    vault.orElseThrow().generate(AccountName.DEFAULT, vaultKey.get(), DataKey.BYTES).wrapped());
         } catch (ObjectStoreException e) {
             throw new IOException("a master key cannot be created: " + e.getMessage(), e);
         }

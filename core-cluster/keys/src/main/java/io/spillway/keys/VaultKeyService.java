@@ -55,13 +55,13 @@ public final class VaultKeyService implements KeyService, AutoCloseable {
     }
 
     @Override
-    public DataKey generate(AccountName account, String keyId) throws ObjectStoreException {
+    public DataKey generate(AccountName account, String keyId, int bytes) throws ObjectStoreException {
         Matcher id = KEY_ID.matcher(keyId);
         if (!id.matches()) {
             throw new KeyRefused(KeyRefused.Reason.NOT_FOUND,
                     "the key ID " + keyId + " is not the name of a Vault key");
         }
-        Map<String, String> answer = post("datakey/plaintext", id.group(1), "{}");
+        Map<String, String> answer = post("datakey/plaintext", id.group(1), "{\"bits\":" + bytes * Byte.SIZE + "}");
         return new DataKey(key(answer), id.group(1) + ":" + field(answer, "ciphertext", "[\\w:+/=]+"));
     }
 
@@ -72,7 +72,9 @@ public final class VaultKeyService implements KeyService, AutoCloseable {
     }
 
     private static SecretKey key(Map<String, String> answer) throws ObjectStoreException {
-        return new SecretKeySpec(Base64.getDecoder().decode(field(answer, "plaintext", "[A-Za-z0-9+/]{43}=")), "AES");
+        return new SecretKeySpec(
+                Base64.getDecoder().decode(field(answer, "plaintext", "[A-Za-z0-9+/]{43}=|[A-Za-z0-9+/]{86}==")),
+                "AES");
     }
 
     private static String field(Map<String, String> answer, String name, String pattern) throws ObjectStoreException {

@@ -273,12 +273,12 @@ public final class DivergentWrites {
         }
         DivergenceQuery same = new DivergenceQuery(Optional.of(left.bucket()), Optional.of(left.key()), "",
                 Optional.empty());
-        Instant modified = piece(left, left.bytes()).modified();
+        Instant modified = emptyPiece(left).modified();
         Optional<DivergenceCursor> next = Optional.empty();
         do {
             DivergencePage versions = list(same, next);
             for (DivergentVersion other : versions.objects()) {
-                Instant then = piece(other, other.bytes()).modified();
+                Instant then = emptyPiece(other).modified();
                 // Of the same millisecond any one, but always the same.
                 if (then.isAfter(modified)
                         || then.equals(modified) && other.version().value().compareTo(latest.value()) > 0) {
@@ -289,6 +289,12 @@ public final class DivergentWrites {
             next = versions.next();
         } while (next.isPresent());
         return latest;
+    }
+
+    /** The piece behind the stored bytes, which has the bucket's settings. Authentication tags lie beyond the version's size. */
+    private Message.LeftPiece emptyPiece(DivergentVersion left) throws IOException {
+        Message.LeftPiece atSize = piece(left, left.bytes());
+        return atSize.bytes().length == 0 ? atSize : piece(left, atSize.head().storedSize());
     }
 
     private Message.LeftPiece piece(DivergentVersion left, long from) throws IOException {
@@ -348,7 +354,7 @@ public final class DivergentWrites {
     /** @param latest whether it is newer than what stands under its key */
     private void put(DivergentVersion left, ObjectKey key, boolean latest) throws IOException, ObjectStoreException {
         if (buckets.find(left.container()).isEmpty()) {
-            buckets.create(left.container(), piece(left, left.bytes()).settings().orElseThrow(() -> new IOException(
+            buckets.create(left.container(), emptyPiece(left).settings().orElseThrow(() -> new IOException(
                     "the other site's release does not send the bucket's permissions; upgrade it, or create and configure the bucket here")));
         }
         WriteCondition condition = latest ? asItIs(left) : WriteCondition.IF_ABSENT;
@@ -405,12 +411,12 @@ public final class DivergentWrites {
 
         @Override
         public OptionalLong length() {
-            return OptionalLong.of(head.size());
+            return OptionalLong.of(head.storedSize());
         }
 
         @Override
         public int read(ByteBuffer target) throws IOException {
-            if (read == head.size()) {
+            if (read == head.storedSize()) {
                 return -1;
             }
             if (!piece.hasRemaining()) {
@@ -456,11 +462,11 @@ public final class DivergentWrites {
             ObjectVersion version = directory.kept(ask.container(), ask.key(), ask.version())
                     .filter(_ -> isLeft(ask)).orElseThrow(() -> new IOException("it is gone"));
             boolean encrypted = Envelope.isIn(version.head().attributes());
-            if (encrypted && ask.level().orElse(0) < FormatLevel.V24.number()) {
+            if (encrypted && ask.level().orElse(0) < Envelope.level(version.head().attributes()).number()) {
                 throw new IOException(
                         "it is encrypted; upgrade the primary, then run there: spillway cluster upgrade finish");
             }
-            long length = Math.min(PIECE_BYTES, version.head().size() - ask.from());
+            long length = Math.min(PIECE_BYTES, version.head().storedSize() - ask.from());
             byte[] bytes = new byte[(int) length];
             if (length > 0) {
                 RequestContext context = new RequestContext(new Principal.SystemPrincipal("site"), "site", Instant.MAX);

@@ -130,7 +130,7 @@ public final class FailoverDrill {
             return 0;
         }
         RequestContext context = new RequestContext(new Principal.SystemPrincipal("drill"), "drill", Instant.MAX);
-        long length = Math.min(version.head().size(), MOST_BYTES);
+        long length = Math.min(version.head().storedSize(), MOST_BYTES);
         try (ObjectContent content = members.reader().get(context,
                 new ObjectRef(container, version.key(), Optional.of(version.version())))) {
             members.requireKey(context, content.stat());

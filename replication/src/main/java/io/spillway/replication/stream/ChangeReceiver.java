@@ -265,8 +265,8 @@ public final class ChangeReceiver {
             if (version.filter(found -> Envelope.isIn(found.head().attributes())).isEmpty()) {
                 return new Message.Lent(version, Optional.empty());
             }
-            // An older site would serve the ciphertext, so the object stays late until its upgrade.
-            return wanted.level().orElse(0) < FormatLevel.V24.number()
+            // An older site cannot decrypt it, so the object stays late until its upgrade.
+            return wanted.level().orElse(0) < Envelope.level(version.orElseThrow().head().attributes()).number()
                     ? new Message.Lent(Optional.empty(), Optional.empty())
                     : new Message.Lent(version, directory.findContainer(wanted.container())
                             .map(entry -> local.sseKeys(Set.of(entry.account()))));
@@ -287,7 +287,7 @@ public final class ChangeReceiver {
         List<Arrived> arrived = new ArrayList<>();
         if (version.body().isEmpty() && version.metachunks() > 0) {
             long offset = 0;
-            while (offset < version.head().size()) {
+            while (offset < version.head().storedSize()) {
                 offset = takeMetachunk(container, version, offset, lender);
             }
             List<Message.Lacking> lacking = new ArrayList<>();

@@ -464,7 +464,8 @@ public final class ChangeSender {
                 section.stretch().isPresent() ? seeded.isEmpty() : there.whole(), seeded, 0, section.complete());
         Optional<Section> ahead = next(container, new Progress(then, List.of(), now.lateSince(), now.most()), List.of(),
                 Map.of());
-        List<Item.Version> apart = ahead.stream().flatMap(next -> ObjectUploader.versions(next).values().stream())
+        List<Item.Version> apart = ahead.filter(next -> next.minimumLevel().number() <= levelThere).stream()
+                .flatMap(next -> ObjectUploader.versions(next).values().stream())
                 .filter(version -> version.metachunks() > 0 && version.body().isEmpty() && version.pointer().isEmpty())
                 .toList();
         if (!apart.isEmpty()

@@ -176,7 +176,7 @@ public final class ObjectUploader implements AutoCloseable {
             }
             Upload upload = new Upload(container, item, lacking.staged(), new CompletableFuture<>());
             uploads.put(item.version(), upload);
-            long size = item.head().size();
+            long size = item.head().storedSize();
             meter.queued(container, size, upload.arrived());
             if (pieces.isSerial() || item.pointer().isPresent() || item.metachunks() > 1
                     || size > Message.Pieces.MAX_BYTES / 2) {
@@ -224,7 +224,7 @@ public final class ObjectUploader implements AutoCloseable {
                 if (upload.result.isDone()) {
                     continue;
                 }
-                Work work = meter.begin(upload.item.head().size());
+                Work work = meter.begin(upload.item.head().storedSize());
                 try (ObjectContent content = open(container, upload.item)) {
                     for (Metachunk only : directory.metachunks(container, upload.item.version(), 0, 1)) {
                         int _ = load.add(upload.item.version(), piece(upload.item, only, 0), content);
@@ -245,7 +245,7 @@ public final class ObjectUploader implements AutoCloseable {
     }
 
     private void send(Upload upload) {
-        Work work = meter.begin(upload.item.pointer().isPresent() ? 0 : upload.item.head().size());
+        Work work = meter.begin(upload.item.pointer().isPresent() ? 0 : upload.item.head().storedSize());
         try {
             CompletableFuture<?> answered = NOTHING_EARLIER;
             List<Metachunk> page = behind(upload.container, upload.item, 0, upload.staged);
@@ -287,7 +287,8 @@ public final class ObjectUploader implements AutoCloseable {
             content.select(new ByteRange(page.getFirst().offset(), page.stream().mapToLong(Metachunk::length).sum()));
             for (Metachunk metachunk : page) {
                 for (long at = 0; at < metachunk.length() && !upload.result.isDone();) {
-                    try (PieceSender.Load load = pieces.load(upload.container, upload.item.head().size() >= large)) {
+                    try (PieceSender.Load load = pieces.load(upload.container,
+                            upload.item.head().storedSize() >= large)) {
                         at += load.add(upload.item.version(), piece(upload.item, metachunk, at), content);
                         answered = CompletableFuture.allOf(answered, upload.watch(load.send(answered)));
                     }
@@ -327,7 +328,7 @@ public final class ObjectUploader implements AutoCloseable {
     }
 
     private static Piece piece(Item.Version item, Metachunk metachunk, long at) {
-        return new Piece(item.key(), item.head().size(), item.head().storagePolicy(), metachunk.index(),
+        return new Piece(item.key(), item.head().storedSize(), item.head().storagePolicy(), metachunk.index(),
                 metachunk.offset(), metachunk.length(), metachunk.blocks(), at);
     }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.encryption.CipherFormat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Intent;
@@ -76,7 +77,9 @@ final class PackMover {
             return new Moved(false, load);
         }
         place.enter();
-        long bytes = load.stream().mapToLong(intent -> intent.generation().length()).sum();
+        // An intent does not tell whether its object has authentication tags.
+        long bytes = load.stream().mapToLong(intent -> CipherFormat.GCM.storedLength(intent.generation().length()))
+                .sum();
         Optional<PackBuffer> own = context.packer().buffer(target, bytes);
         try (PackSender sender = new PackSender(context, target, own.orElseGet(() -> PackBuffer.inMemory(bytes)))) {
             List<Intent> rest = fill(sender, container.get());
@@ -102,9 +105,7 @@ final class PackMover {
             for (int from = 0; from < load.size() || !readings.isEmpty();) {
                 if (from < load.size() && readings.size() < parallel) {
                     List<Intent> some = together(from);
-                    List<PackIdentity> identities = some.stream()
-                            .map(intent -> context.packer().identity(container, intent.generation())).toList();
-                    readings.add(new Reading(some, identities, readers.submit(() -> read(some, identities))));
+                    readings.add(new Reading(container, some, readers.submit(() -> read(container, some))));
                     from += some.size();
                 } else {
                     long begun = System.nanoTime();
@@ -135,22 +136,22 @@ final class PackMover {
     }
 
     /** Some objects that are being read. */
-    private record Reading(List<Intent> intents, List<PackIdentity> identities, Future<List<Read>> reads) {}
+    private record Reading(Candidates.ContainerEntry container, List<Intent> intents, Future<List<Read>> reads) {}
 
     private List<Intent> take(Reading reading, PackSender sender)
             throws ExecutionException, InterruptedException, IOException {
         List<Intent> rest = new ArrayList<>();
-        List<Read> reads = isStreamed(reading.identities())
-                ? List.of(take(reading.intents().getFirst(), reading.identities().getFirst(), content -> {
-                    sender.add(reading.identities().getFirst(), content);
+        List<Read> reads = isStreamed(reading.intents())
+                ? List.of(take(reading.container(), reading.intents().getFirst(), (identity, content) -> {
+                    sender.add(identity, content);
                     return new Read.Added();
                 }))
                 : reading.reads().get();
         for (int i = 0; i < reads.size(); i++) {
             switch (reads.get(i)) {
-                case Read.Whole(byte[] bytes) -> {
+                case Read.Whole(PackIdentity identity, byte[] bytes) -> {
                     intents.add(reading.intents().get(i));
-                    sender.add(reading.identities().get(i), bytes);
+                    sender.add(identity, bytes);
                 }
                 case Read.Added _ -> intents.add(reading.intents().get(i));
                 case Read.Alone _ -> rest.add(reading.intents().get(i));
@@ -165,7 +166,7 @@ final class PackMover {
     /** What came of reading an object for a pack. */
     private sealed interface Read {
         @SuppressWarnings("ArrayRecordComponent") // never compared
-        record Whole(byte[] bytes) implements Read {}
+        record Whole(PackIdentity identity, byte[] bytes) implements Read {}
 
         /** It was streamed into the pack. */
         record Added() implements Read {}
@@ -177,12 +178,12 @@ final class PackMover {
         record Later() implements Read {}
     }
 
-    private static boolean isStreamed(List<PackIdentity> together) {
-        return together.getFirst().length() > MAX_WHOLE;
+    private static boolean isStreamed(List<Intent> together) {
+        return together.getFirst().generation().length() > MAX_WHOLE;
     }
 
-    private List<Read> read(List<Intent> some, List<PackIdentity> identities) {
-        if (isStreamed(identities)) {
+    private List<Read> read(Candidates.ContainerEntry container, List<Intent> some) {
+        if (isStreamed(some)) {
             return List.of();
         }
         List<Optional<byte[]>> here;
@@ -194,10 +195,12 @@ final class PackMover {
         List<Read> reads = new ArrayList<>(some.size());
         for (int i = 0; i < some.size(); i++) {
             Optional<byte[]> bytes = here.isEmpty() ? Optional.empty() : here.get(i);
-            PackIdentity identity = identities.get(i);
-            reads.add(bytes.isPresent() && Pack.holds(identity, bytes.get())
-                    ? new Read.Whole(bytes.get())
-                    : take(some.get(i), identity, content -> whole(identity, content)));
+            Intent intent = some.get(i);
+            Optional<Read.Whole> whole = bytes
+                    .map(found -> new Read.Whole(
+                            context.packer().identity(container, intent.generation(), found.length), found))
+                    .filter(found -> Pack.holds(found.identity(), found.bytes()));
+            reads.add(whole.isPresent() ? whole.get() : take(container, intent, PackMover::whole));
         }
         return reads;
     }
@@ -208,24 +211,26 @@ final class PackMover {
             if (in.readNBytes(bytes, 0, bytes.length) < bytes.length || !Pack.holds(identity, bytes)) {
                 throw new PackContentException("the version does not match the block checksums in its metadata", null);
             }
-            return new Read.Whole(bytes);
+            return new Read.Whole(identity, bytes);
         }
     }
 
     private interface Taker {
-        Read take(PackContent content) throws IOException;
+        Read take(PackIdentity identity, PackContent content) throws IOException;
     }
 
     /** Takes the fetched bytes, or else reads as clients do, with all that the store does when something is wrong. */
-    private Read take(Intent intent, PackIdentity identity, Taker taker) {
+    private Read take(Candidates.ContainerEntry container, Intent intent, Taker taker) {
         try {
-            if (!context.packer().isOne(intent)) {
+            Optional<PackIdentity> identity = context.packer().identity(container, intent.generation());
+            if (identity.isEmpty()) {
                 return new Read.Alone();
             }
             try {
-                return taker.take(_ -> fetched.open(intent).orElseThrow(() -> new IOException("it was not fetched")));
+                return taker.take(identity.get(),
+                        _ -> fetched.open(intent).orElseThrow(() -> new IOException("it was not fetched")));
             } catch (IOException _) {
-                return taker.take(context.packer().content(intent, identity));
+                return taker.take(identity.get(), context.packer().content(intent, identity.get()));
             }
         } catch (PackContentException e) {
             return e.getCause() instanceof ObjectStoreException.Unavailable ? new Read.Later() : new Read.Alone();

@@ -97,19 +97,17 @@ public final class Packer {
         return candidates.container(intent.container());
     }
 
-    /** The identity of a version that is one metachunk; {@link Pack#holds} tells whether it is. */
-    PackIdentity identity(Candidates.ContainerEntry container, Generation version) {
+    /** The identity of a version that is one metachunk of this length; {@link Pack#holds} tells whether it is. */
+    PackIdentity identity(Candidates.ContainerEntry container, Generation version, long length) {
         return new PackIdentity(cluster, container.account(), container.name(), version.key(), version.version(), 0, 1,
-                version.length(), version.digest());
+                length, version.digest());
     }
 
-    /**
-     * Whether a version whose bytes are those of its intent is one metachunk. Several may have the same checksums as one, but
-     * not where all bytes are one block.
-     */
-    boolean isOne(Intent intent) throws ObjectStoreException {
-        return intent.generation().length() <= Pack.BLOCK_BYTES
-                || metachunks.of(intent.container(), intent.generation()).filter(all -> all.size() == 1).isPresent();
+    /** Looks the identity up; empty if the version is gone or has several metachunks. */
+    Optional<PackIdentity> identity(Candidates.ContainerEntry container, Generation version)
+            throws ObjectStoreException {
+        return metachunks.of(container.ref(), version).filter(all -> all.size() == 1)
+                .map(all -> identity(container, version, all.getFirst().length()));
     }
 
     /**
@@ -155,9 +153,21 @@ public final class Packer {
     }
 
     /** Versions of a pack that have a local copy, from which their readers take them. */
-    List<Repacker.Living> local(Candidates.ContainerEntry container, List<Generation> versions, RemoteObject pack) {
-        return versions.stream().map(version -> new Repacker.Living(identity(container, version), version,
-                () -> read(container, version, pack))).toList();
+    List<Repacker.Living> local(Candidates.ContainerEntry container, List<Generation> versions, RemoteObject pack)
+            throws ObjectStoreException {
+        List<Repacker.Living> living = new ArrayList<>();
+        for (Generation version : versions) {
+            living.add(living(container, version, pack));
+        }
+        return living;
+    }
+
+    /** A version that is gone meanwhile fails when it is read. */
+    private Repacker.Living living(Candidates.ContainerEntry container, Generation version, RemoteObject pack)
+            throws ObjectStoreException {
+        return new Repacker.Living(
+                identity(container, version).orElseGet(() -> identity(container, version, version.length())),
+                version, () -> read(container, version, pack));
     }
 
     private boolean pointsThere(ContainerRef container, Generation version, RemoteObject pack)
@@ -196,8 +206,7 @@ public final class Packer {
             Generation version = candidate.generation();
             if (candidate.target().filter(pack.target()::equals).isPresent()
                     && pointsThere(container.ref(), version, pack)) {
-                living.add(new Repacker.Living(identity(container, version), version,
-                        () -> read(container, version, pack)));
+                living.add(living(container, version, pack));
             }
         }
     }

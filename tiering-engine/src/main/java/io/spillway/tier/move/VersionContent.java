@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectReader;
@@ -32,7 +33,7 @@ public final class VersionContent implements PackContent {
     public InputStream open(long offset) throws IOException {
         try {
             ObjectContent content = objects.get(context.get(), exact);
-            content.select(new ByteRange(offset, content.stat().size() - offset));
+            content.select(new ByteRange(offset, Envelope.storedSize(content.stat()) - offset));
             return new ContentStream(content);
         } catch (ObjectStoreException e) {
             throw new PackContentException(String.valueOf(e.getMessage()), e);

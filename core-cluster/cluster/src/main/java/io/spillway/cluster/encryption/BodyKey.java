@@ -2,6 +2,7 @@ package io.spillway.cluster.encryption;
 
 import javax.crypto.SecretKey;
 
+import io.spillway.cluster.api.encryption.CipherFormat;
 import io.spillway.cluster.api.encryption.Envelope;
 /**
  * The key and nonce for one body. Never encrypt a second body with it.
@@ -9,7 +10,7 @@ import io.spillway.cluster.api.encryption.Envelope;
  * @param nonce of a part; empty for a whole object, whose key is used once
  */
 public record BodyKey(Envelope envelope, SecretKey key, String nonce) {
-    public KeyStream stream() {
-        return new KeyStream(key, nonce, 0);
+    public CipherFormat format() {
+        return envelope.format();
     }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import javax.crypto.SecretKey;
 
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.object.ObjectContent;
-import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import org.jspecify.annotations.Nullable;
@@ -15,23 +15,24 @@ import org.jspecify.annotations.Nullable;
 /** The plaintext of an encrypted object. It offers no file stretches, because the files hold ciphertext. */
 final class DecryptedContent implements ObjectContent {
     private final ObjectContent stored;
+    private final Envelope envelope;
     private final SecretKey key;
-    private final String nonces;
-    /** The lengths that were encrypted as one stream each. */
-    private final List<Long> parts;
-    private int part;
-    private long partStart;
-    private long position;
-    private @Nullable KeyStream stream;
+    private final List<Long> sizes;
+    private ByteRange range;
+    private int next;
+    private long nextStart;
+    private @Nullable DecryptedBody body;
 
-    DecryptedContent(ObjectContent stored, SecretKey key, String nonces) throws ObjectStoreException.Damaged {
+    DecryptedContent(ObjectContent stored, SecretKey key, Envelope envelope) throws ObjectStoreException.Damaged {
         this.stored = stored;
         this.key = key;
-        this.nonces = nonces;
-        parts = nonces.isEmpty() ? List.of(stored.stat().size()) : stored.stat().partSizes();
-        if (!nonces.isEmpty() && nonces.length() != parts.size() * KeyStream.NONCE_CHARACTERS) {
-            throw new ObjectStoreException.Damaged(
-                    "the encryption metadata of " + stored.stat().ref() + " does not match its parts");
+        this.envelope = envelope;
+        ObjectStat stat = stored.stat();
+        sizes = envelope.bodies(stat.size(), stat.partSizes());
+        range = new ByteRange(0, stat.size());
+        if (!envelope.nonces().isEmpty() && !(PartNonces.fit(envelope, sizes.size())
+                && sizes.stream().mapToLong(Long::longValue).sum() == stat.size())) {
+            throw DecryptedBody.altered(stat.ref());
         }
     }
 
@@ -46,36 +47,46 @@ final class DecryptedContent implements ObjectContent {
     }
 
     @Override
-    public void select(ByteRange range) {
-        stored.select(range);
-        position = range.offset();
+    public void select(ByteRange wanted) {
+        if (wanted.end() > stat().size()) {
+            throw new IllegalArgumentException(wanted + " is outside " + stat().ref() + ", which has " + stat().size());
+        }
+        range = wanted;
+        if (wanted.length() > 0) {
+            long from = storedBlock(wanted.offset()).offset();
+            stored.select(new ByteRange(from, storedBlock(wanted.end() - 1).end() - from));
+        }
+    }
+
+    /** Where the block with this byte of plaintext is stored. */
+    private ByteRange storedBlock(long offset) {
+        int index = 0;
+        long inBody = offset;
+        long before = 0;
+        for (; inBody >= sizes.get(index); index++) {
+            inBody -= sizes.get(index);
+            before += envelope.format().storedLength(sizes.get(index));
+        }
+        ByteRange block = DecryptedBody.storedRange(envelope.format(), sizes.get(index), new ByteRange(inBody, 1));
+        return new ByteRange(before + block.offset(), block.length());
     }
 
     @Override
     public int read(ByteBuffer target) throws IOException, ObjectStoreException {
-        int at = target.position();
-        int read = stored.read(target);
-        while (at < target.position()) {
-            KeyStream current = seek();
-            int length = (int) Math.min(target.position() - at, partStart + parts.get(part) - position);
-            current.apply(target.slice(at, length));
-            at += length;
-            position += length;
+        int read = body == null ? -1 : body.read(stored::read, target);
+        while (read < 0 && nextStart < range.end()) {
+            int index = next++;
+            long size = sizes.get(index);
+            long from = Math.max(0, range.offset() - nextStart);
+            long to = Math.min(size, range.end() - nextStart);
+            nextStart += size;
+            if (from < to) {
+                body = new DecryptedBody(stat().ref(), new BodyKey(envelope, key, PartNonces.of(envelope, index)), size,
+                        new ByteRange(from, to - from));
+                read = body.read(stored::read, target);
+            }
         }
         return read;
-    }
-
-    private KeyStream seek() {
-        while (position >= partStart + parts.get(part)) {
-            partStart += parts.get(part++);
-            stream = null;
-        }
-        if (stream == null) {
-            int at = part * KeyStream.NONCE_CHARACTERS;
-            stream = new KeyStream(key, nonces.isEmpty() ? "" : nonces.substring(at, at + KeyStream.NONCE_CHARACTERS),
-                    position - partStart);
-        }
-        return stream;
     }
 
     @Override

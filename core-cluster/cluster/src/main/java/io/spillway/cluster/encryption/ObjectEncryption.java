@@ -1,12 +1,11 @@
 package io.spillway.cluster.encryption;
 
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Optional;
 import javax.crypto.SecretKey;
 
 import io.spillway.cluster.api.encryption.BucketEncryption;
+import io.spillway.cluster.api.encryption.CipherFormat;
 import io.spillway.cluster.api.encryption.DataKey;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.encryption.KeyService;
@@ -20,8 +19,6 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
 /** Decides how new objects are encrypted, and finds the keys of stored ones. */
 public final class ObjectEncryption {
-    private static final SecureRandom RANDOM = new SecureRandom();
-
     private final Directory directory;
     private final EncryptionSettings settings;
 
@@ -59,34 +56,39 @@ public final class ObjectEncryption {
         if (!directory.levels().current().isAtLeast(FormatLevel.V24)) {
             throw new ObjectStoreException.UpgradeUnfinished("server-side encryption", FormatLevel.V24.number());
         }
+        CipherFormat format = directory.levels().current().isAtLeast(CipherFormat.GCM.level())
+                ? CipherFormat.GCM
+                : CipherFormat.CTR;
         Encryption encryption = chosen.get();
         Envelope.KeyHolder holder;
         DataKey key;
         if (encryption.kind() == Encryption.Kind.CUSTOMER) {
             holder = Envelope.KeyHolder.CUSTOMER;
-            key = DataKey.generate(request.key().orElseThrow());
+            key = DataKey.generate(request.key().orElseThrow(), format.keyBytes());
         } else {
             String keyId = encryption.usesDefaultKey() ? settings.vaultKey().orElse("") : encryption.keyId();
             holder = settings.vault().isPresent() && !keyId.isEmpty()
                     ? Envelope.KeyHolder.VAULT
                     : Envelope.KeyHolder.BUILT_IN;
-            key = service(holder).generate(container.account(), keyId);
+            key = service(holder).generate(container.account(), keyId, format.keyBytes());
+            if (key.key().getEncoded().length != format.keyBytes()) {
+                throw new KeyRefused(KeyRefused.Reason.DENIED,
+                        "the key service returned a data key of the wrong length; it must honour the parameter bits");
+            }
         }
-        return Optional.of(new BodyKey(new Envelope(encryption, holder, key.wrapped(), ""), key.key(), ""));
+        return Optional.of(new BodyKey(new Envelope(format, encryption, holder, key.wrapped(), ""), key.key(), ""));
     }
 
     /** Returns the upload's key with a new nonce, so that a part that is uploaded twice never reuses a key stream. */
-    public Optional<BodyKey> partKey(ObjectAttributes upload, Optional<SecretKey> customerKey)
+    public Optional<BodyKey> partKey(ObjectAttributes upload, int number, Optional<SecretKey> customerKey)
             throws ObjectStoreException {
         Optional<Envelope> envelope = Envelope.of(upload);
         Optional<SecretKey> ofCustomer = checkUploadKey(envelope, customerKey);
         if (envelope.isEmpty()) {
             return Optional.empty();
         }
-        byte[] nonce = new byte[KeyStream.NONCE_BYTES];
-        RANDOM.nextBytes(nonce);
-        return Optional.of(new BodyKey(envelope.get(), key(envelope.get(), ofCustomer),
-                Base64.getEncoder().encodeToString(nonce)));
+        return Optional.of(new BodyKey(envelope.get(), key("the upload", envelope.get(), ofCustomer),
+                PartNonces.generate(envelope.get().format(), number)));
     }
 
     /** Checks a customer key against an upload. S3 treats a wrong one as a bad request here, and as denied on a read. */
@@ -107,15 +109,22 @@ public final class ObjectEncryption {
             Optional<SecretKey> ofCustomer = Envelope.checkCustomerKey(envelope, customerKey);
             return envelope.isEmpty()
                     ? stored
-                    : new DecryptedContent(stored, key(envelope.get(), ofCustomer), envelope.get().nonces());
+                    : new DecryptedContent(stored, key(stored.stat().ref(), envelope.get(), ofCustomer),
+                            envelope.get());
         } catch (ObjectStoreException | RuntimeException e) {
             stored.close();
             throw e;
         }
     }
 
-    private SecretKey key(Envelope envelope, Optional<SecretKey> ofCustomer) throws ObjectStoreException {
-        return ofCustomer.isPresent() ? ofCustomer.get() : service(envelope.holder()).unwrap(envelope.wrappedKey());
+    private SecretKey key(Object name, Envelope envelope, Optional<SecretKey> ofCustomer) throws ObjectStoreException {
+        SecretKey key = ofCustomer.isPresent()
+                ? ofCustomer.get()
+                : service(envelope.holder()).unwrap(envelope.wrappedKey());
+        if (key.getEncoded().length != envelope.format().keyBytes()) {
+            throw DecryptedBody.altered(name);
+        }
+        return key;
     }
 
     private KeyService service(Envelope.KeyHolder holder) throws ObjectStoreException {

@@ -148,14 +148,17 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
         var upload = backup.read(reads -> reads.upload(new UploadId(id.value()))).map(entry -> entry.head());
         SortedMap<Integer, Long> sizes = new TreeMap<>();
         pieces.forEach(piece -> sizes.merge(piece.part(), piece.length(), Long::sum));
-        var head = new ObjectHead(key, pieces.stream().mapToLong(Piece::length).sum(), "",
+        envelope.ifPresent(found -> sizes.replaceAll((_, stored) -> found.format().plainLength(stored)));
+        var head = new ObjectHead(key, sizes.values().stream().mapToLong(Long::longValue).sum(), "",
                 Envelope.replace(upload.map(begun -> begun.attributes()).orElse(ObjectAttributes.NONE), envelope),
                 upload.map(begun -> begun.tags()).orElse(Tags.NONE), List.of(),
                 samples.isEmpty()
                         ? node.settings().policies().standard(node.conscience().nodes())
                         : samples.getFirst().policy(),
                 List.copyOf(sizes.tailMap(1).values()));
-        return new Plan.Version(head, id.written(), pieces, doubts);
+        return head.storedSize() == pieces.stream().mapToLong(Piece::length).sum()
+                ? new Plan.Version(head, id.written(), pieces, doubts)
+                : new Plan.Impossible(SalvageStatus.Result.MISSING, "it is encrypted, and its end is missing");
     }
 
     /** The chunks of each part, or of part 0. Of several attempts, the last complete one counts. */

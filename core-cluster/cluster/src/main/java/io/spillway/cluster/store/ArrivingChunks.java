@@ -64,7 +64,7 @@ public final class ArrivingChunks implements AutoCloseable {
     /**
      * A piece of a metachunk.
      *
-     * @param size of the version
+     * @param size of the version's stored bytes
      * @param policy by which the object is kept at the other site; one that is unknown here counts as the standard one
      * @param index of the metachunk, and {@code offset} and {@code length} of it in the version
      * @param blocks its checksums

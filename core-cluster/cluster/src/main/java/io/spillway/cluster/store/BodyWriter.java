@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,8 @@ import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.cluster.encryption.BodyKey;
-import io.spillway.cluster.encryption.KeyStream;
+import io.spillway.cluster.encryption.DecryptedBody;
+import io.spillway.cluster.encryption.EncryptingSource;
 import io.spillway.cluster.placement.StoragePolicies;
 
 /**
@@ -51,6 +53,11 @@ final class BodyWriter {
             Provenance provenance, Optional<BodyKey> key) {
         Order {
             checksums = Set.copyOf(checksums);
+        }
+
+        /** How many of the source's bytes became so many stored ones. */
+        long sourceLength(long stored) {
+            return key.isPresent() ? key.get().format().plainLength(stored) : stored;
         }
 
         /** Returns the attributes with the envelope of this body, and without any other. */
@@ -90,24 +97,32 @@ final class BodyWriter {
             throw new ObjectStoreException.TooLarge("a body of " + announced + " bytes", order.limit());
         }
         node.requireStorable(order.checksums());
-        ByteBuffer buffer = node.writeBuffer();
         RunningChecksums checksums = new RunningChecksums(order.checksums());
-        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write, source.length())) {
-            while (fill(source, buffer, metachunks.room())) {
-                requireLength(source, metachunks.length() + buffer.remaining(), order.limit());
-                if (metachunks.length() == 0 && isInline(order, buffer.remaining())) {
-                    metachunks.keepInline(buffer, checksums);
+        // The client's checksums cover the plaintext, and those of the blocks the ciphertext.
+        ObjectSource stored = order.key().isEmpty()
+                ? source
+                : new EncryptingSource(order.key().get(), source,
+                        (plain, length) -> checksums.update(plain, 0, length));
+        RunningChecksums.Slices.Digest digest = order.key().isEmpty() ? checksums::update : (_, _, _) -> {};
+        ByteBuffer buffer = node.writeBuffer();
+        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write, stored.length())) {
+            long length = 0;
+            while (fill(stored, buffer, metachunks.room())) {
+                length = order.sourceLength(metachunks.length() + buffer.remaining());
+                requireLength(source, length, order.limit());
+                if (metachunks.length() == 0 && isInline(order, length)) {
+                    metachunks.keepInline(buffer, digest);
                 } else {
-                    metachunks.write(buffer, checksums);
+                    metachunks.write(buffer, digest);
                 }
             }
-            requireWhole(source, metachunks.length());
+            requireWhole(source, length);
             Map<ChecksumAlgorithm, byte[]> values = checksums.finish();
             Map<ChecksumAlgorithm, byte[]> expected = source.expected();
             compare(expected, values);
             metachunks.finish();
             compareRest(expected, values, order, write);
-            return Body.of(metachunks.length(), values, order.checksums());
+            return Body.of(length, values, order.checksums());
         } finally {
             node.settings().writeBuffers().give(buffer);
         }
@@ -163,7 +178,7 @@ final class BodyWriter {
      * each member of a group; who asked for more copies gets chunk files, and so does who comes when the directory has no room. Parts are
      * of large objects, but for an upload's last.
      */
-    private boolean isInline(Order order, int bytes) {
+    private boolean isInline(Order order, long bytes) {
         return bytes <= node.settings().inlineBytes() && order.part() == 0
                 && order.policy().policy().asCopies(node.conscience().nodes()).security().volumes() <= Math
                         .min(node.conscience().nodes(), GroupPlanner.GROUP_SIZE)
@@ -212,32 +227,62 @@ final class BodyWriter {
      * announced it, and nothing that was sent is accepted unchecked.
      */
     private void compareRest(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known, Order order,
-            PendingWrite write) throws ObjectStoreException {
+            PendingWrite write) throws ObjectStoreException, IOException {
         Set<ChecksumAlgorithm> rest = EnumSet.noneOf(ChecksumAlgorithm.class);
         rest.addAll(expected.keySet());
         rest.removeAll(known.keySet());
         if (!rest.isEmpty()) {
-            compare(expected, readBack(write, order.key().map(BodyKey::stream), rest));
+            compare(expected, readBack(write, order, rest));
         }
     }
 
     /** Checksums of what a write has stored and not yet committed. */
-    private Map<ChecksumAlgorithm, byte[]> readBack(PendingWrite write, Optional<KeyStream> cipher,
-            Set<ChecksumAlgorithm> algorithms)
-            throws ObjectStoreException {
+    private Map<ChecksumAlgorithm, byte[]> readBack(PendingWrite write, Order order, Set<ChecksumAlgorithm> algorithms)
+            throws ObjectStoreException, IOException {
         RunningChecksums checksums = new RunningChecksums(algorithms);
-        RunningChecksums.Slices slices = new RunningChecksums.Slices();
         ByteBuffer buffer = ByteBuffer.allocate(BlockChecksums.BLOCK_BYTES);
-        for (Metachunk metachunk : write.metachunks()) {
-            try (MetachunkReader reader = new MetachunkReader(node, metachunk)) {
-                for (long at = 0; at < metachunk.length(); at += buffer.limit()) {
-                    reader.read(at, (int) (metachunk.length() - at), metachunk.length(), buffer.clear());
-                    buffer.flip();
-                    cipher.ifPresent(stream -> stream.apply(buffer));
-                    slices.pass(buffer, checksums::update);
-                }
+        long length = order.sourceLength(write.metachunks().stream().mapToLong(Metachunk::length).sum());
+        Optional<DecryptedBody> plain = order.key().filter(_ -> length > 0)
+                .map(key -> new DecryptedBody(write.key(), key, length, new ByteRange(0, length)));
+        try (Uncommitted stored = new Uncommitted(write.metachunks())) {
+            while ((plain.isPresent() ? plain.get().read(stored::read, buffer) : stored.read(buffer)) >= 0) {
+                checksums.update(buffer.array(), 0, buffer.position());
+                buffer.clear();
             }
         }
         return checksums.finish();
+    }
+
+    /** Reads metachunks that the directory does not list yet. */
+    private final class Uncommitted implements AutoCloseable {
+        private final Iterator<Metachunk> metachunks;
+        private Optional<MetachunkReader> reader = Optional.empty();
+        private long at;
+        private long length;
+
+        Uncommitted(List<Metachunk> metachunks) {
+            this.metachunks = metachunks.iterator();
+        }
+
+        int read(ByteBuffer target) throws ObjectStoreException {
+            if (at == length) {
+                if (!metachunks.hasNext()) {
+                    return -1;
+                }
+                close();
+                Metachunk next = metachunks.next();
+                reader = Optional.of(new MetachunkReader(node, next));
+                at = 0;
+                length = next.length();
+            }
+            int read = reader.orElseThrow().read(at, (int) (length - at), length, target);
+            at += read;
+            return read;
+        }
+
+        @Override
+        public void close() {
+            reader.ifPresent(MetachunkReader::close);
+        }
     }
 }

@@ -1,7 +1,6 @@
 package io.spillway.cluster.store;
 
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +17,6 @@ import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.chunk.ChunkDigester;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.Metachunk;
-import io.spillway.cluster.encryption.BodyKey;
-import io.spillway.cluster.encryption.KeyStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +31,6 @@ final class MetachunkSequence implements AutoCloseable {
     private final Provenance provenance;
     /** Of the whole body, at most. */
     private final long size;
-    private final Optional<KeyStream> cipher;
-    private final RunningChecksums.Slices slices = new RunningChecksums.Slices();
     private @Nullable MetachunkWriter current;
     private @Nullable CompletableFuture<Metachunk> sealing;
     private int index;
@@ -49,7 +44,6 @@ final class MetachunkSequence implements AutoCloseable {
         this.node = node;
         metachunkBytes = node.settings().metachunkBytes();
         this.order = order;
-        cipher = order.key().map(BodyKey::stream);
         this.write = write;
     }
 
@@ -63,7 +57,7 @@ final class MetachunkSequence implements AutoCloseable {
     }
 
     /** Writes the bytes and, as they pass, lets the body's own checksums have them. */
-    void write(ByteBuffer bytes, RunningChecksums checksums) throws ObjectStoreException {
+    void write(ByteBuffer bytes, RunningChecksums.Slices.Digest checksums) throws ObjectStoreException {
         MetachunkWriter metachunk = current;
         if (metachunk == null) {
             // A short block is the last one.
@@ -73,14 +67,7 @@ final class MetachunkSequence implements AutoCloseable {
                             : Math.min(metachunkBytes, size - offset));
             current = metachunk;
         }
-        if (cipher.isPresent()) {
-            // The client's checksums cover the plaintext, and those of the blocks the ciphertext.
-            slices.pass(bytes, checksums::update);
-            cipher.get().apply(bytes);
-            metachunk.write(bytes);
-        } else {
-            metachunk.write(bytes, checksums::update);
-        }
+        metachunk.write(bytes, checksums);
         if (metachunk.length() >= metachunkBytes) {
             awaitSealed();
             write.stage();
@@ -94,12 +81,11 @@ final class MetachunkSequence implements AutoCloseable {
      *
      * @throws ObjectStoreException.InsufficientStorage if no volume takes writes: then the node takes none, small or large
      */
-    void keepInline(ByteBuffer bytes, RunningChecksums checksums) throws ObjectStoreException {
+    void keepInline(ByteBuffer bytes, RunningChecksums.Slices.Digest checksums) throws ObjectStoreException {
         node.placement().place(order.policy().policy().asCopies(node.conscience().nodes()), Set.of());
         byte[] kept = new byte[bytes.remaining()];
         bytes.get(kept);
         checksums.update(kept, 0, kept.length);
-        cipher.ifPresent(stream -> stream.apply(ByteBuffer.wrap(kept)));
         ChunkDigester digester = new ChunkDigester();
         digester.update(kept, 0, kept.length);
         ChunkDigest digest = digester.finish();

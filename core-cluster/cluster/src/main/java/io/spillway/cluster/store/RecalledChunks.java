@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -77,12 +76,7 @@ public final class RecalledChunks implements LocalChunks {
     public List<Optional<byte[]>> read(ContainerRef container, List<Generation> versions) throws ObjectStoreException {
         List<Optional<Metachunk>> rows = directory.only(container,
                 versions.stream().map(Generation::version).toList());
-        List<Optional<byte[]>> bytes = new ArrayList<>(rows.size());
-        for (int i = 0; i < rows.size(); i++) {
-            long length = versions.get(i).length();
-            bytes.add(rows.get(i).filter(row -> row.length() == length).flatMap(this::read));
-        }
-        return bytes;
+        return rows.stream().map(row -> row.flatMap(this::read)).toList();
     }
 
     private Optional<byte[]> read(Metachunk metachunk) {
@@ -117,14 +111,14 @@ public final class RecalledChunks implements LocalChunks {
     private boolean any(ContainerRef container, Generation generation, Predicate<Location> test)
             throws ObjectStoreException {
         long offset = 0;
-        while (offset < generation.length()) {
+        while (true) {
             List<Metachunk> page = directory.metachunks(container, generation.version(), offset, PAGE);
-            if (page.isEmpty() || page.stream().map(Metachunk::location).anyMatch(test)) {
-                return !page.isEmpty();
+            boolean found = page.stream().map(Metachunk::location).anyMatch(test);
+            if (found || page.size() < PAGE) {
+                return found;
             }
             offset = page.getLast().offset() + page.getLast().length();
         }
-        return false;
     }
 
     @Override
@@ -163,7 +157,8 @@ public final class RecalledChunks implements LocalChunks {
             copy(bytes, writer, known.length());
             Metachunk stored = writer.seal(
                     new MetachunkWriter.Place(owner, new ChunkPosition(0, metachunk), policy.name(), known.offset(),
-                            Provenance.of(generation.version()).withSize(generation.length()).ofStored(generation.key(),
+                            Provenance.of(generation.version()).withSize(version.head().storedSize()).ofStored(
+                                    generation.key(),
                                     version.head().attributes())));
             if (stored.length() != known.length() || !stored.blocks().equals(known.blocks())) {
                 new LocalReplicas(node.conscience()).delete(LocalReplicas.of(stored.location()));
@@ -221,8 +216,9 @@ public final class RecalledChunks implements LocalChunks {
     }
 
     private Metachunk scan(ContainerEntry container, Generation generation, int index) throws ObjectStoreException {
+        long size = version(container, generation).head().storedSize();
         long offset = 0;
-        while (offset < generation.length()) {
+        while (offset < size) {
             List<Metachunk> page = directory.metachunks(container.ref(), generation.version(), offset, PAGE);
             if (page.isEmpty()) {
                 throw gone(container, generation);

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
@@ -42,6 +43,8 @@ final class StoredContent implements ObjectContent {
     private final LocalNode node;
     private final ContainerRef container;
     private final ObjectStat stat;
+    /** Of the stored bytes, which ranges refer to. */
+    private final long size;
     private final Deque<Metachunk> upcoming = new ArrayDeque<>();
     /** The page that {@link #upcoming} was. */
     private List<Metachunk> rows = List.of();
@@ -58,7 +61,8 @@ final class StoredContent implements ObjectContent {
         this.node = node;
         this.container = container;
         this.stat = stat;
-        end = stat.size();
+        size = Envelope.storedSize(stat);
+        end = size;
     }
 
     /** The content, or none if the version has gone since it was resolved. */
@@ -82,7 +86,7 @@ final class StoredContent implements ObjectContent {
 
     /** Reads data in far targets by concurrent ranges, with the read-ahead and cache that this principal gets. */
     StoredContent through(TieredReads reads, Principal principal) {
-        TieredObject object = new TieredObject(container, stat.ref().key(), stat.version(), stat.size());
+        TieredObject object = new TieredObject(container, stat.ref().key(), stat.version(), size);
         isCached = () -> reads.isCached(object);
         tieredReads = (copy, until) -> reads.open(principal, object, copy, until,
                 at -> new MetachunkReader(node, at));
@@ -109,9 +113,9 @@ final class StoredContent implements ObjectContent {
 
     @Override
     public void select(ByteRange range) {
-        if (range.end() > stat.size()) {
+        if (range.end() > size) {
             throw new IllegalArgumentException("bytes " + range.offset() + " to " + range.end() + " of " + stat.ref()
-                    + ", which has " + stat.size());
+                    + ", which has " + size);
         }
         position = range.offset();
         end = range.end();

@@ -141,7 +141,7 @@ final class Uploads implements MultipartUploads {
         BodyWriter.Order order = new BodyWriter.Order(node.settings().policies().get(head.storagePolicy()), number,
                 checksums,
                 ObjectWriter.MAX_PUT_BYTES, Provenance.of(ref.id()),
-                encryption.partKey(head.attributes(), context.encryption().key()));
+                encryption.partKey(head.attributes(), number, context.encryption().key()));
         return new PendingPart(ref, order, head.lock(),
                 new PendingWrite(node, context, container, WriteId.of(node.newVersion()), ref.key()));
     }

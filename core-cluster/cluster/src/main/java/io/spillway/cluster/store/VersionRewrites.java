@@ -79,7 +79,7 @@ public final class VersionRewrites {
         try (ObjectContent content = StoredContent.open(node, container.ref(), plain.stat(container.name()))
                 .orElseThrow(VersionRewrites::changed);
                 PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
-            BodyWriter.Body _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.size()), order,
+            BodyWriter.Body _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.storedSize()), order,
                     write);
             ObjectHead encrypted = head.with(head.key(), order.describe(head.attributes()));
             Outcome.Applied _ = write.commit(Origin.Way.COPY,
@@ -110,7 +110,7 @@ public final class VersionRewrites {
         try (ObjectContent content = StoredContent.open(node, bucket, old.stat(container.name()))
                 .orElseThrow(VersionRewrites::changed);
                 PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), key)) {
-            BodyWriter.Body _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.size()),
+            BodyWriter.Body _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.storedSize()),
                     order(container.name(), head, version, Optional.empty()), write);
             Outcome.Applied _ = write.commit(Origin.Way.COPY,
                     new ObjectCommand.ImportObject(commit(write, version, head, unchanged),

@@ -236,7 +236,7 @@ final class ReadAhead {
             ContainerRows.VersionPage page = reads.directory().list(bucket,
                     new ListRequest("", "", listAfter.get(), PAGE));
             for (ObjectVersion version : page.versions()) {
-                var object = new TieredObject(bucket, version.key(), version.version(), version.head().size());
+                var object = new TieredObject(bucket, version.key(), version.version(), version.head().storedSize());
                 if (object.size() > 0 && !version.storageClass().equals(ObjectStat.STANDARD)
                         && reads.cache(reader).filter(cache -> cache.holdsAll(object)).isEmpty()) {
                     append(object);

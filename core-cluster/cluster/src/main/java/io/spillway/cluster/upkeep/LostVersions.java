@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -79,8 +80,9 @@ public final class LostVersions {
     public boolean isLost(ObjectStat object, Set<String> damaged) throws ObjectStoreException {
         ContainerRef container = directory.findContainer(object.ref().container())
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(object.ref().container())).ref();
+        long size = Envelope.storedSize(object);
         long offset = 0;
-        while (offset < object.size()) {
+        while (offset < size) {
             List<Metachunk> page = directory.metachunks(container, object.version(), offset, LOOKED_AT);
             for (Metachunk metachunk : page) {
                 Location location = metachunk.location();
@@ -93,7 +95,7 @@ public final class LostVersions {
                     return true;
                 }
             }
-            offset = page.isEmpty() ? object.size() : page.getLast().offset() + page.getLast().length();
+            offset = page.isEmpty() ? size : page.getLast().offset() + page.getLast().length();
         }
         return false;
     }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -39,6 +40,11 @@ public record ObjectHead(ObjectKey key, long size, String etag, ObjectAttributes
     public ObjectHead(ObjectKey key, long size, String etag, ObjectAttributes attributes, List<Checksum> checksums,
             StoragePolicyName storagePolicy, List<Long> partSizes) {
         this(key, size, etag, attributes, Tags.NONE, checksums, storagePolicy, partSizes);
+    }
+
+    /** What its metachunks add up to: more than its size if it has authentication tags. */
+    public long storedSize() {
+        return Envelope.storedSize(attributes, size, partSizes);
     }
 
     /** The version that was written with it, as clients see it. */

@@ -68,6 +68,9 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
+        if (encrypted().anyMatch(head -> Envelope.level(head.attributes()) == FormatLevel.V25)) {
+            return FormatLevel.V25;
+        }
         if (renamed.isPresent() || items.stream().anyMatch(
                 item -> item instanceof Item.Version version && (Checksum.needLevel24(version.head().checksums())
                         || version.origin().isPresent()

@@ -181,12 +181,13 @@ final class ResponseWriter {
         boolean filled = false;
         try {
             ByteBuffer target = buffer.nioBuffer(0, size);
-            while (target.hasRemaining()) {
+            // Decrypted blocks are a little shorter than stored ones. Topping up would cost every later read a copy and a buffer.
+            while (target.hasRemaining() && target.position() <= ObjectContent.PREFERRED_BUFFER / 2) {
                 if (content.read(target) < 0) {
                     throw new IOException("the store gave fewer bytes of " + content.stat().ref() + " than it holds");
                 }
             }
-            buffer.writerIndex(size);
+            buffer.writerIndex(target.position());
             filled = true;
             return buffer;
         } finally {

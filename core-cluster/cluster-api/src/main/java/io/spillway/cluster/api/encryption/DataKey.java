@@ -10,7 +10,7 @@ import javax.crypto.IllegalBlockSizeException;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 /**
- * The AES-256 key of one object or multipart upload.
+ * The key of one object or multipart upload.
  *
  * @param wrapped the form that is stored; it contains no spaces
  */
@@ -19,8 +19,8 @@ public record DataKey(SecretKey key, String wrapped) {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Creates a random key and wraps it (RFC 3394). */
-    public static DataKey generate(SecretKey wrapping) {
-        byte[] key = new byte[BYTES];
+    public static DataKey generate(SecretKey wrapping, int bytes) {
+        byte[] key = new byte[bytes];
         RANDOM.nextBytes(key);
         try {
             return new DataKey(new SecretKeySpec(key, "AES"),

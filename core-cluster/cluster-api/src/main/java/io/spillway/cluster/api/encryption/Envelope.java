@@ -1,9 +1,12 @@
 package io.spillway.cluster.api.encryption;
 
+import java.util.List;
 import java.util.Optional;
 import javax.crypto.SecretKey;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Encryption;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException.KeyRefused;
 /**
@@ -12,9 +15,8 @@ import io.spillway.cluster.api.object.ObjectStoreException.KeyRefused;
  *
  * @param nonces of all parts in order, in base64; empty if the object was written as one stream
  */
-public record Envelope(Encryption encryption, KeyHolder holder, String wrappedKey, String nonces) {
+public record Envelope(CipherFormat format, Encryption encryption, KeyHolder holder, String wrappedKey, String nonces) {
     private static final String ATTRIBUTE = "sse";
-    private static final String FORMAT = "1";
 
     /** Who can unwrap the data key. The names are stored. */
     public enum KeyHolder {
@@ -32,10 +34,33 @@ public record Envelope(Encryption encryption, KeyHolder holder, String wrappedKe
 
     public static Envelope parse(String text) {
         String[] fields = text.split(" ", -1);
-        if (!fields[0].equals(FORMAT)) {
-            throw new IllegalStateException("this release cannot read encryption format " + fields[0] + "; upgrade it");
-        }
-        return new Envelope(Encryption.parse(fields[1]), KeyHolder.valueOf(fields[2]), fields[3], fields[4]);
+        return new Envelope(CipherFormat.parse(fields[0]), Encryption.parse(fields[1]), KeyHolder.valueOf(fields[2]),
+                fields[3], fields[4]);
+    }
+
+    /** The lowest format level at which a site can store and decrypt an object. */
+    public static FormatLevel level(ObjectAttributes attributes) {
+        return of(attributes).map(envelope -> envelope.format.level()).orElse(FormatLevel.BASE);
+    }
+
+    /** The length of an object's stored bytes: its size and any authentication tags. */
+    public static long storedSize(ObjectAttributes attributes, long size, List<Long> partSizes) {
+        return of(attributes).map(envelope -> size + envelope.bodies(size, partSizes).stream()
+                .mapToLong(body -> envelope.format.storedLength(body) - body).sum()).orElse(size);
+    }
+
+    public static long storedSize(ObjectStat object) {
+        return storedSize(object.attributes(), object.size(), object.partSizes());
+    }
+
+    /** The stored length of a part of the upload with these attributes. */
+    public static long storedPartSize(ObjectAttributes upload, long size) {
+        return storedSize(upload, size, List.of(size));
+    }
+
+    /** The lengths that were encrypted separately. A copy or an import keeps a part layout, but is one body. */
+    public List<Long> bodies(long size, List<Long> partSizes) {
+        return nonces.isEmpty() ? List.of(size) : partSizes;
     }
 
     /** Replaces or removes the envelope among these attributes. */
@@ -46,11 +71,11 @@ public record Envelope(Encryption encryption, KeyHolder holder, String wrappedKe
     }
 
     public String text() {
-        return String.join(" ", FORMAT, encryption.text(), holder.name(), wrappedKey, nonces);
+        return String.join(" ", format.number(), encryption.text(), holder.name(), wrappedKey, nonces);
     }
 
     public Envelope withNonces(String ofParts) {
-        return new Envelope(encryption, holder, wrappedKey, ofParts);
+        return new Envelope(format, encryption, holder, wrappedKey, ofParts);
     }
 
     /**

@@ -9,8 +9,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
  * can help, and {@link ObjectStoreException.KeyRefused} if the key is unknown, destroyed or forbidden.
  */
 public interface KeyService {
-    /** Creates a random key. When this returns, the key that wraps it is durable. */
-    DataKey generate(AccountName account, String keyId) throws ObjectStoreException;
+    /** Creates a random key of 32 or 64 bytes. When this returns, the key that wraps it is durable. */
+    DataKey generate(AccountName account, String keyId, int bytes) throws ObjectStoreException;
 
     /** Returns the key of {@link DataKey#wrapped}, and never a wrong one. */
     SecretKey unwrap(String wrapped) throws ObjectStoreException;

@@ -32,16 +32,16 @@ public final class BytesSource implements ObjectSource {
     }
 
     /** The same body, announced with this length, which may be wrong. */
-    BytesSource announcing(OptionalLong length) {
+    public BytesSource announcing(OptionalLong length) {
         return new BytesSource(body.array(), length, expected, step, breaks);
     }
 
-    BytesSource expecting(Map<ChecksumAlgorithm, byte[]> checksums) {
+    public BytesSource expecting(Map<ChecksumAlgorithm, byte[]> checksums) {
         return new BytesSource(body.array(), announced, checksums, step, breaks);
     }
 
     /** Gives at most so many bytes for each read. */
-    BytesSource inStepsOf(int bytes) {
+    public BytesSource inStepsOf(int bytes) {
         return new BytesSource(body.array(), announced, expected, bytes, breaks);
     }
 

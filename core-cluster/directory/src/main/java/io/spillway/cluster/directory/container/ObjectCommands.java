@@ -57,9 +57,9 @@ final class ObjectCommands {
             MetachunkTable.insert(tx, version, write, metachunk);
         }
         Extent extent = staged ? MetachunkTable.extent(tx.file(), version) : Extent.of(command.metachunks());
-        if (!extent.isWhole(command.head().size())) {
+        if (!extent.isWhole(command.head().storedSize())) {
             return new Outcome.Refused(new Refusal.WriteMismatch("the metachunks hold " + extent.bytes()
-                    + " bytes of an object of " + command.head().size()));
+                    + " bytes of an object of " + command.head().storedSize()));
         }
         if (staged || extent.inFiles() > 0) {
             WriteTable.commit(tx, write, extent.inFiles());

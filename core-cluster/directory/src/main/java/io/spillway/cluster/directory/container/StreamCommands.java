@@ -270,7 +270,7 @@ final class StreamCommands {
         bytes.unstaged().forEach(metachunk -> MetachunkTable.insert(tx, from, from, metachunk));
         Extent extent = MetachunkTable.extent(tx.file(), from);
         if (WriteTable.refuseCommit(WriteTable.state(tx.file(), bytes.write())).isPresent()
-                || !extent.isWhole(version.head().size())
+                || !extent.isWhole(version.head().storedSize())
                 || extent.inFiles() != (version.pointer().isPresent() ? 0 : extent.count())
                 // Places that were told before it moved on are those of another remote object.
                 || version.pointer().filter(pointer -> !MetachunkTable.beginsWith(tx.file(), from, pointer.first()))

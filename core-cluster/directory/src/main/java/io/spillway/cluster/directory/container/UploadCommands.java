@@ -50,7 +50,8 @@ final class UploadCommands {
     }
 
     static Outcome commitPart(Transaction tx, CommitPart command) {
-        if (open(tx, command.upload()).isEmpty()) {
+        Optional<UploadEntry> upload = open(tx, command.upload());
+        if (upload.isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchUpload());
         }
         Optional<Refusal> refusal = WriteTable.refuseCommit(WriteTable.state(tx.file(), command.write()));
@@ -62,7 +63,7 @@ final class UploadCommands {
             MetachunkTable.insert(tx, write, write, metachunk);
         }
         MetachunkTable.Extent extent = MetachunkTable.extent(tx.file(), write);
-        if (!extent.isWhole(command.size())) {
+        if (!extent.isWhole(Envelope.storedPartSize(upload.get().head().attributes(), command.size()))) {
             return new Outcome.Refused(new Refusal.WriteMismatch("the metachunks hold " + extent.bytes()
                     + " bytes of a part of " + command.size()));
         }
@@ -126,7 +127,7 @@ final class UploadCommands {
         for (Part part : chosen) {
             MetachunkTable.move(tx, part.write(), version, index, offset);
             index += part.metachunks();
-            offset += part.size();
+            offset += Envelope.storedPartSize(upload.head().attributes(), part.size());
         }
         UploadHead head = upload.head();
         // Read here and not by the proposer: a part that is uploaded again keeps its ETag and changes its nonce.
@@ -136,7 +137,8 @@ final class UploadCommands {
                 ? sealed
                 : StoredPartChecksums.add(sealed,
                         chosen.stream().flatMap(part -> part.checksums().stream()).toList());
-        ObjectHead object = new ObjectHead(head.key(), offset, command.etag(), attributes, head.tags(),
+        ObjectHead object = new ObjectHead(head.key(), chosen.stream().mapToLong(Part::size).sum(), command.etag(),
+                attributes, head.tags(),
                 command.checksums(), head.storagePolicy(), chosen.stream().map(Part::size).toList(), head.lock());
         ObjectCommands.putCurrent(tx, version, object, MetachunkTable.blocks(tx.file(), version), former,
                 command.graces());

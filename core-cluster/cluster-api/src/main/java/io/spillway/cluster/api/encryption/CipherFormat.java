@@ -1,0 +1,60 @@
+package io.spillway.cluster.api.encryption;
+
+import java.util.Arrays;
+
+import io.spillway.cluster.api.format.FormatLevel;
+
+/** How a body is encrypted: an object that was written as one stream, or a part. See docs/formats/server-side-encryption.md. */
+public enum CipherFormat {
+    /** Keeps the length, and authenticates nothing. */
+    CTR("1", FormatLevel.V24, DataKey.BYTES, 0),
+    /** A tag follows each block. */
+    GCM("2", FormatLevel.V25, 2 * DataKey.BYTES, 16);
+
+    /** Of plaintext, as in encrypted targets. Larger blocks would delay the JIT compiler, which counts calls before it uses AES instructions. */
+    public static final int BLOCK = 16 << 10;
+
+    private final String number;
+    private final FormatLevel level;
+    private final int keyBytes;
+    private final int tagBytes;
+
+    CipherFormat(String number, FormatLevel level, int keyBytes, int tagBytes) {
+        this.number = number;
+        this.level = level;
+        this.keyBytes = keyBytes;
+        this.tagBytes = tagBytes;
+    }
+
+    static CipherFormat parse(String number) {
+        return Arrays.stream(values()).filter(format -> format.number.equals(number)).findFirst().orElseThrow(
+                () -> new IllegalStateException(
+                        "this release cannot read encryption format " + number + "; upgrade it"));
+    }
+
+    String number() {
+        return number;
+    }
+
+    public FormatLevel level() {
+        return level;
+    }
+
+    /** The length of a data key. Every key holder authenticates it, so a key does not work under another format's number. */
+    public int keyBytes() {
+        return keyBytes;
+    }
+
+    public int tagBytes() {
+        return tagBytes;
+    }
+
+    public long storedLength(long plain) {
+        return plain + tagBytes * Math.ceilDiv(plain, BLOCK);
+    }
+
+    /** Reverses {@link #storedLength}. For a length that ends inside a block, the result is up to a tag too low. */
+    public long plainLength(long stored) {
+        return stored - tagBytes * Math.ceilDiv(stored, BLOCK + tagBytes);
+    }
+}
