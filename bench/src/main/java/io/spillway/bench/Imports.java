@@ -103,7 +103,7 @@ record Imports(Bed bed, Path rclone, long smallFiles, long largeFiles) implement
         return builder;
     }
 
-    private static void run(ProcessBuilder command) throws IOException, InterruptedException {
+    static void run(ProcessBuilder command) throws IOException, InterruptedException {
         Process process = command.inheritIO().start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         if (process.waitFor() != 0) {

@@ -68,6 +68,10 @@ final class MeasureCommand implements Callable<Integer> {
         DISTANCE,
         /** The longest pause with 4 GiB of live heap; only if asked for. */
         PAUSES,
+        /** What an import costs a disk; only if asked for. */
+        FLUSHES,
+        /** Twelve slow disks beside one; only if asked for. */
+        VOLUMES,
         /** PUT and GET against MinIO; only if asked for. */
         MINIO,
         /** How fast the copies of a lost volume are made anew; only if asked for. */
@@ -94,11 +98,11 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(
                     EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
-                            Part.DISTANCE, Part.PAUSES,
+                            Part.DISTANCE, Part.PAUSES, Part.FLUSHES, Part.VOLUMES,
                             Part.MINIO, Part.REPAIR, Part.REVERSE,
                             Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
                             Part.EARLIER, Part.LINE, Part.PROTECT));
@@ -143,6 +147,9 @@ final class MeasureCommand implements Callable<Integer> {
     private int warmUp;
     @Option(names = "--minutes", defaultValue = "150", description = "after which it gives up; default: ${DEFAULT-VALUE}")
     private int minutes;
+    @Option(names = "--disk-delay", defaultValue = "8", description = "milliseconds of a sync or read in the part VOLUMES; default: ${DEFAULT-VALUE}")
+    private int diskDelay;
+
     @Option(names = "--java-options", defaultValue = Launcher.AS_ON_2_GIB, description = "of the appliance in profile normal; default: ${DEFAULT-VALUE}")
     private String javaOptions = "";
 
@@ -206,6 +213,8 @@ final class MeasureCommand implements Callable<Integer> {
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
             case DISTANCE -> new DistantNodes(bed);
+            case FLUSHES -> new ImportFlushes(bed, objects.orElse(3_000L));
+            case VOLUMES -> new SlowVolumes(bed, Duration.ofMillis(diskDelay), Duration.ofSeconds(seconds));
             case PAUSES -> new CollectorPauses(bed);
             case SCALE -> new ScaleOut(bed, objects.orElse(3_240L));
             case REVERSE -> new ReverseLookup(bed, objects.orElse(10_000_000L));
