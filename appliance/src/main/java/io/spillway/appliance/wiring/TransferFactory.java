@@ -68,7 +68,7 @@ final class TransferFactory {
                 // Two jobs together take at most half of the store's write buffers.
                 switch (configuration.node().profile()) {
                     case SMALL -> 16;
-                    case NORMAL -> 32;
+                    case NORMAL -> Math.clamp(cluster.conscience().bulkWrites(), 32, 128);
                 }, clock, cluster.directory().levels());
         TransferJobs jobs = shutdown.add("imports and exports", new TransferJobs(store, transfers,
                 new JobRunner.Host(cluster.directory().texts(), cluster.directory()::leads, clock),

@@ -23,17 +23,16 @@ import io.spillway.replication.protocol.Message;
 
 /** Stores the object data that the primary sends ahead of a section. */
 final class PieceReceiver {
-    /** Enough concurrent syncs to share the file system's journal commits. */
-    private static final int SMALL_WRITES = 16;
     private static final TransferMemory IN_ORDER = new TransferMemory(0);
 
     private final SiteDirectory directory;
     private final ArrivingChunks chunks;
-    private final Semaphore smallWrites = new Semaphore(SMALL_WRITES, /* fair= */ true);
+    private final Semaphore smallWrites;
 
     PieceReceiver(SiteDirectory directory, ArrivingChunks chunks) {
         this.directory = directory;
         this.chunks = chunks;
+        smallWrites = new Semaphore(chunks.smallWrites(), /* fair= */ true);
     }
 
     private ContainerEntry entry(ContainerRef container) throws ObjectStoreException {

@@ -1,5 +1,7 @@
 package io.spillway.cluster.chunk;
 
+import java.io.IOException;
+import java.lang.invoke.MethodHandles;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -12,7 +14,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 /**
- * Starts writeback and takes files out of Linux's page cache, for which Java has no calls.
+ * Writes back Linux's page cache and takes files out of it, for which Java has no calls.
  */
 public final class CachedPages {
     /** O_RDONLY and O_CLOEXEC. */
@@ -20,6 +22,8 @@ public final class CachedPages {
     private static final int DONT_NEED = 4;
     /** SYNC_FILE_RANGE_WRITE. It does not wait, so it leaves write errors for the final fsync to report. */
     private static final int START_WRITEBACK = 2;
+    /** SYNC_FILE_RANGE_WAIT_BEFORE, which reports the write errors that no call has reported yet. */
+    private static final int AWAIT_WRITEBACK = 1;
     private static final Optional<CachedPages> SYSTEM = System.getProperty("os.name").equals("Linux")
             && ADDRESS.byteSize() == Long.BYTES ? Optional.of(new CachedPages()) : Optional.empty();
 
@@ -29,6 +33,7 @@ public final class CachedPages {
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
     private final MethodHandle syncRange = function("sync_file_range",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
+    private final MethodHandle syncAll = MethodHandles.dropArguments(function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT)), 1, long.class, long.class, int.class);
     private final MethodHandle close = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
     private CachedPages() {}
@@ -49,13 +54,33 @@ public final class CachedPages {
         SYSTEM.ifPresent(system -> system.onWholeFile(file, system.syncRange, START_WRITEBACK));
     }
 
-    private void onWholeFile(Path file, MethodHandle call, int flags) {
+    /** Before Linux 4.17, a descriptor did not learn of errors from before it was opened. */
+    static boolean reportsWriteErrors() {
+        return SYSTEM.isPresent() && !System.getProperty("os.version").matches("([23]|4\\.(\\d|1[0-6]))\\..*");
+    }
+
+    static void syncFileSystem(Path folder) throws IOException {
+        if (SYSTEM.filter(system -> system.onWholeFile(folder, system.syncAll, 0)).isEmpty()) {
+            throw new IOException("the file system of " + folder + " cannot be synced; see the kernel's log");
+        }
+    }
+
+    static void requireWritten(Path file) throws IOException {
+        if (SYSTEM.filter(system -> system.onWholeFile(file, system.syncRange, AWAIT_WRITEBACK)).isEmpty()) {
+            throw new IOException(file + " was not written; see the kernel's log");
+        }
+    }
+
+    /** Returns whether the call succeeded. */
+    private boolean onWholeFile(Path file, MethodHandle call, int flags) {
         try (Arena memory = Arena.ofConfined()) {
             int descriptor = (int) open.invokeExact(memory.allocateFrom(file.toString()), TO_READ);
-            if (descriptor >= 0) {
-                int _ = (int) call.invokeExact(descriptor, 0L, 0L, flags);
-                int _ = (int) close.invokeExact(descriptor);
+            if (descriptor < 0) {
+                return false;
             }
+            int result = (int) call.invokeExact(descriptor, 0L, 0L, flags);
+            int _ = (int) close.invokeExact(descriptor);
+            return result == 0;
         } catch (Throwable e) {
             throw new IllegalStateException("a call to the system was declared wrongly", e);
         }

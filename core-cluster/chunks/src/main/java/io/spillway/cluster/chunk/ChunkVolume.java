@@ -21,6 +21,16 @@ public interface ChunkVolume extends AutoCloseable {
     /** Most bytes of a chunk, so that its block checksums (4 bytes per block) fit the attributes of a file. */
     int MAX_CHUNK_BYTES = 64 << 20;
 
+    /** Concurrent writes that bulk work needs to fill the batches of a volume that {@link #sharesSyncs}. */
+    int BULK_WRITES = 128;
+
+    /** Who waits for a write. */
+    enum Urgency {
+        CLIENT,
+        /** A job. Its seal may wait for others to share a sync, and its chunk leaves the page cache. */
+        BULK
+    }
+
     VolumeId id();
 
     /** The node that it is of. */
@@ -33,8 +43,17 @@ public interface ChunkVolume extends AutoCloseable {
      */
     ChunkWriter create(ChunkId chunk) throws ChunkException;
 
+    default ChunkWriter create(ChunkId chunk, Urgency urgency) throws ChunkException {
+        return urgency == Urgency.BULK ? createCold(chunk) : create(chunk);
+    }
+
+    /** Whether this node makes many chunks of the volume durable with one sync. */
+    default boolean sharesSyncs() {
+        return false;
+    }
+
     /**
-     * The same for a copy that no client is about to read: it leaves the page cache when it is sealed. Another node's refusal may show only
+     * Begins one of many {@link Urgency#BULK} writes in a row. Another node's refusal may show only
      * while it is written, as a broken connection.
      */
     default ChunkWriter createCold(ChunkId chunk) throws ChunkException {

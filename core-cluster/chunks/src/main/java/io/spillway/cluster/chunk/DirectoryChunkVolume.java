@@ -45,6 +45,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     private final Phaser writers = new Phaser(1);
     private final boolean syncKeepsName;
     private final PageCache once;
+    private final Optional<SharedSync> sharedSync;
 
     private DirectoryChunkVolume(Path root, VolumeIdentity identity, VolumeSettings settings, Disk disk)
             throws IOException {
@@ -56,6 +57,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         gate = new VolumeGate(id, root);
         folders = new VolumeFolders(root, disk);
         syncKeepsName = disk.syncKeepsName(root);
+        sharedSync = disk.maySyncFileSystem(root) ? Optional.of(new SharedSync(disk, root, SharedSync.PAUSE)) : Optional.empty();
         once = PageCache.passedIfPossible(root.resolve(VolumeIdentityFile.NAME));
     }
 
@@ -133,22 +135,23 @@ public final class DirectoryChunkVolume implements ChunkVolume {
 
     @Override
     public ChunkWriter create(ChunkId chunk) throws ChunkException {
-        return create(chunk, PageCache.USED);
+        return create(chunk, Urgency.CLIENT);
     }
 
     @Override
     public ChunkWriter createCold(ChunkId chunk) throws ChunkException {
-        return create(chunk, PageCache.PASSED);
+        return create(chunk, Urgency.BULK);
     }
 
-    private ChunkWriter create(ChunkId chunk, PageCache cache) throws ChunkException {
+    @Override
+    public ChunkWriter create(ChunkId chunk, Urgency urgency) throws ChunkException {
         gate.requireWritable();
         requireRoom();
         if (writers.register() < 0) {
             throw new ChunkException.VolumeFailed(id, "it is closed");
         }
         try {
-            return new DirectoryChunkWriter(this, chunk, cache);
+            return new DirectoryChunkWriter(this, chunk, urgency);
         } catch (ChunkException e) {
             writers.arriveAndDeregister();
             throw e;
@@ -282,6 +285,15 @@ public final class DirectoryChunkVolume implements ChunkVolume {
 
     Disk disk() {
         return disk;
+    }
+
+    @Override
+    public boolean sharesSyncs() {
+        return sharedSync.isPresent();
+    }
+
+    Optional<SharedSync> sharedSync() {
+        return sharedSync;
     }
 
     boolean hasDirectIo() {

@@ -1,12 +1,12 @@
 package io.spillway.cluster.chunk;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
-import io.spillway.cluster.chunk.DirectoryChunkReader.PageCache;
 
 /**
  * A chunk on its way into a {@link DirectoryChunkVolume}: bytes, attributes, rename, sync of the file and, where that
@@ -23,13 +23,13 @@ final class DirectoryChunkWriter implements ChunkWriter {
     private final ChunkId chunk;
     private final Path unsealed;
     private final FileChannel file;
-    private final PageCache cache;
+    private final ChunkVolume.Urgency urgency;
     private final DirectWrites direct;
     private long length;
     private boolean sealed;
 
-    DirectoryChunkWriter(DirectoryChunkVolume volume, ChunkId chunk, PageCache cache) throws ChunkException {
-        this.cache = cache;
+    DirectoryChunkWriter(DirectoryChunkVolume volume, ChunkId chunk, ChunkVolume.Urgency urgency) throws ChunkException {
+        this.urgency = urgency;
         this.volume = volume;
         this.chunk = chunk;
         unsealed = volume.folders().unsealed(chunk);
@@ -92,7 +92,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
         }
         sealed = true;
         sync();
-        if (cache == PageCache.PASSED) {
+        if (urgency == ChunkVolume.Urgency.BULK) {
             CachedPages.drop(volume.folders().sealed(chunk));
         }
         if (volume.syncKeepsName()) {
@@ -116,7 +116,12 @@ final class DirectoryChunkWriter implements ChunkWriter {
 
     private void sync() throws ChunkException {
         try {
-            volume.disk().sync(file);
+            Optional<SharedSync> shared = volume.sharedSync();
+            if (shared.isPresent() && length < WRITEBACK_BYTES) {
+                shared.get().await(file, volume.folders().sealed(chunk), urgency);
+            } else {
+                volume.disk().sync(file);
+            }
             file.close();
         } catch (IOException e) {
             throw volume.gate().fence("sync of chunk " + chunk, e);

@@ -19,6 +19,21 @@ interface Disk {
     /** Makes a file's bytes and attributes durable. */
     void sync(FileChannel file) throws IOException;
 
+    /** Whether {@link #syncFileSystem} is reliable here, and would not wait for what the whole machine writes. */
+    default boolean maySyncFileSystem(Path folder) throws IOException {
+        return false;
+    }
+
+    /** Writes out all files of the file system that holds the folder. */
+    default void syncFileSystem(Path folder) throws IOException {
+        CachedPages.syncFileSystem(folder);
+    }
+
+    /** Fails if the kernel could not write a page of this file, which must have been open ever since. It flushes nothing. */
+    default void requireWritten(Path file) throws IOException {
+        CachedPages.requireWritten(file);
+    }
+
     void rename(Path from, Path to) throws IOException;
 
     /**

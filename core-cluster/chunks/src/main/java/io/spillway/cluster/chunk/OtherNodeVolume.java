@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** A volume of another node, by {@link ChunkService}. What it sends is checked here as if it came from a disk. */
 public final class OtherNodeVolume implements ChunkVolume {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final String COLD = "?" + ChunkService.COLD + "=true";
 
     private final VolumeId id;
     private final NodeId node;
@@ -65,8 +66,13 @@ public final class OtherNodeVolume implements ChunkVolume {
 
     @Override
     public ChunkWriter create(ChunkId chunk) throws ChunkException {
+        return create(chunk, Urgency.CLIENT);
+    }
+
+    @Override
+    public ChunkWriter create(ChunkId chunk, Urgency urgency) throws ChunkException {
         try {
-            return new Writer(chunk, client.upload(path(chunk), PATIENCE));
+            return new Writer(chunk, client.upload(path(chunk) + (urgency == Urgency.BULK ? COLD : ""), PATIENCE));
         } catch (IOException e) {
             throw failed(chunk, e);
         }
@@ -75,7 +81,7 @@ public final class OtherNodeVolume implements ChunkVolume {
     @Override
     public ChunkWriter createCold(ChunkId chunk) throws ChunkException {
         try {
-            return new Writer(chunk, client.uploadNext(path(chunk) + "?" + ChunkService.COLD + "=true", PATIENCE));
+            return new Writer(chunk, client.uploadNext(path(chunk) + COLD, PATIENCE));
         } catch (IOException e) {
             throw failed(chunk, e);
         }

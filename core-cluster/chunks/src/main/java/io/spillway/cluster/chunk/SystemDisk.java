@@ -77,6 +77,12 @@ final class SystemDisk implements Disk {
     }
 
     @Override
+    public boolean maySyncFileSystem(Path folder) throws IOException {
+        return syncKeepsName(folder)
+                && !Files.getAttribute(folder, "unix:dev").equals(Files.getAttribute(Path.of("/"), "unix:dev")) && CachedPages.reportsWriteErrors();
+    }
+
+    @Override
     public void delete(Path file) throws IOException {
         Files.deleteIfExists(file);
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Real files, whose steps are written down in order and one of which fails when told to. */
 final class FaultyDisk implements Disk {
     enum Step {
-        CREATE, WRITE, ATTRIBUTE, SYNC, RENAME, DELETE, SYNC_FOLDER
+        CREATE, WRITE, ATTRIBUTE, SYNC, RENAME, DELETE, SYNC_FOLDER, SYNC_FILE_SYSTEM, CHECK
     }
 
     private final Disk disk = new SystemDisk();
@@ -81,6 +81,16 @@ final class FaultyDisk implements Disk {
     public void sync(FileChannel file) throws IOException {
         step(Step.SYNC);
         disk.sync(file);
+    }
+
+    @Override
+    public void syncFileSystem(Path folder) throws IOException {
+        step(Step.SYNC_FILE_SYSTEM);
+    }
+
+    @Override
+    public void requireWritten(Path file) throws IOException {
+        step(Step.CHECK);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.spillway.cluster.store;
 
+import io.spillway.cluster.chunk.ChunkVolume;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,6 +60,11 @@ public final class ArrivingChunks implements AutoCloseable {
     public ArrivingChunks(LocalNode node, DirectoryStream stream) {
         this.node = node;
         this.stream = stream;
+    }
+
+    /** How many small objects to take in at once. They count as begun, and leave half of that limit to large ones. */
+    public int smallWrites() {
+        return Math.min(MOST_BEGUN / 2, node.conscience().bulkWrites());
     }
 
     /**
@@ -151,7 +157,7 @@ public final class ArrivingChunks implements AutoCloseable {
                 StoragePolicies.Chosen chosen = node.policies(container.name()).adopt(outline.policy(),
                         container.storagePolicy(), node.conscience().nodes());
                 policy = chosen.name();
-                writer = MetachunkWriter.open(node, chosen.policy(), outline.length());
+                writer = MetachunkWriter.open(node, chosen.policy(), outline.length(), ChunkVolume.Urgency.BULK);
             }
             return writer;
         }

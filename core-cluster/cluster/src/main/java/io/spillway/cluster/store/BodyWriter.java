@@ -1,5 +1,8 @@
 package io.spillway.cluster.store;
 
+import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.chunk.ChunkVolume;
+import io.spillway.cluster.api.object.ObjectImports;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -105,7 +108,7 @@ final class BodyWriter {
                         (plain, length) -> checksums.update(plain, 0, length));
         RunningChecksums.Slices.Digest digest = order.key().isEmpty() ? checksums::update : (_, _, _) -> {};
         ByteBuffer buffer = node.writeBuffer();
-        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write, stored.length())) {
+        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write, stored.length(), urgency(context))) {
             long length = 0;
             while (fill(stored, buffer, metachunks.room())) {
                 length = order.sourceLength(metachunks.length() + buffer.remaining());
@@ -126,6 +129,11 @@ final class BodyWriter {
         } finally {
             node.settings().writeBuffers().give(buffer);
         }
+    }
+
+    private static ChunkVolume.Urgency urgency(RequestContext context) {
+        return context.principal() instanceof Principal.AccountPrincipal writer && writer.accessKeyId().equals(ObjectImports.ACCESS_KEY)
+                ? ChunkVolume.Urgency.BULK : ChunkVolume.Urgency.CLIENT;
     }
 
     /** Stores a range of an object that the store has. */

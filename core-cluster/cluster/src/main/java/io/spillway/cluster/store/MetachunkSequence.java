@@ -1,5 +1,6 @@
 package io.spillway.cluster.store;
 
+import io.spillway.cluster.chunk.ChunkVolume;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -28,6 +29,7 @@ final class MetachunkSequence implements AutoCloseable {
     private final int metachunkBytes;
     private final BodyWriter.Order order;
     private final PendingWrite write;
+    private final ChunkVolume.Urgency urgency;
     private final Provenance provenance;
     /** Of the whole body, at most. */
     private final long size;
@@ -36,7 +38,8 @@ final class MetachunkSequence implements AutoCloseable {
     private int index;
     private long offset;
 
-    MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write, OptionalLong size) {
+    MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write, OptionalLong size, ChunkVolume.Urgency urgency) {
+        this.urgency = urgency;
         this.size = size.orElse(Long.MAX_VALUE);
         Provenance sized = size.isPresent() ? order.provenance().withSize(size.getAsLong()) : order.provenance();
         this.provenance = order.key().map(key -> sized.encrypted(write.key(), key.envelope().withNonces(key.nonce())))
@@ -64,7 +67,7 @@ final class MetachunkSequence implements AutoCloseable {
             metachunk = MetachunkWriter.open(node, order.policy().policy(),
                     bytes.remaining() < BlockChecksums.BLOCK_BYTES
                             ? bytes.remaining()
-                            : Math.min(metachunkBytes, size - offset));
+                            : Math.min(metachunkBytes, size - offset), urgency);
             current = metachunk;
         }
         metachunk.write(bytes, checksums);

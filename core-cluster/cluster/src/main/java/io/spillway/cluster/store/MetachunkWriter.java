@@ -83,7 +83,7 @@ final class MetachunkWriter implements AutoCloseable {
      *
      * @param length of the metachunk, at most
      */
-    static MetachunkWriter open(LocalNode node, StoragePolicy named, long length) throws ObjectStoreException {
+    static MetachunkWriter open(LocalNode node, StoragePolicy named, long length, ChunkVolume.Urgency urgency) throws ObjectStoreException {
         StoragePolicy copies = named.asCopies(node.conscience().nodes());
         StoragePolicy policy = node.directory().levels().current().isAtLeast(FormatLevel.V24)
                 ? named.forLength(length, node.conscience().nodes())
@@ -98,7 +98,7 @@ final class MetachunkWriter implements AutoCloseable {
             MetachunkWriter metachunk = new MetachunkWriter(node, (coded ? policy : copies).security(), code);
             boolean begun = false;
             try {
-                begun = metachunk.begin(coded ? volumes : node.placement().place(copies, avoided), avoided);
+                begun = metachunk.begin(coded ? volumes : node.placement().place(copies, avoided), avoided, urgency);
             } catch (ChunkException.TooManyReads _) {
                 // Other writes hold all stripe buffers.
                 mayEncode = false;
@@ -119,7 +119,7 @@ final class MetachunkWriter implements AutoCloseable {
         this.wanted = wanted;
     }
 
-    private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided) throws ChunkException.TooManyReads {
+    private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided, ChunkVolume.Urgency urgency) throws ChunkException.TooManyReads {
         if (security instanceof DataSecurity.Erasure(ErasureCode code)) {
             encoder = new StripeEncoder<>(code, node.settings().stripeBuffers(),
                     (fragment, cell) -> send(output -> output.index == fragment, cell));
@@ -127,7 +127,7 @@ final class MetachunkWriter implements AutoCloseable {
         }
         volumes.forEach(volume -> outputs
                 .add(new Output(outputs.size(), volume, NewChunks.id(node.clock().millis(), node.random()))));
-        inParallel(output -> output.writer = Optional.of(output.volume.create(output.file.chunk())));
+        inParallel(output -> output.writer = Optional.of(output.volume.create(output.file.chunk(), urgency)));
         List<Output> failed = removeFailed();
         failed.forEach(output -> avoided.add(output.volume.id()));
         return failed.isEmpty();

@@ -40,26 +40,28 @@ import org.slf4j.LoggerFactory;
 final class ChunkRepairer {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkRepairer.class);
     private static final Duration LONGEST = Duration.ofHours(1);
-    private static final int AT_ONCE = 16;
-    /** Cells in each pool: eight stripes of erasure(4+2), or two of the widest code. */
-    private static final int STRIPE_CELLS = 48;
+    /** Cells in each pool for each thread. Sixteen threads get eight stripes of erasure(4+2), or two of the widest code. */
+    private static final int STRIPE_CELLS = 3;
 
     private final RepairPlanner planner;
     private final ChunkDirectory directory;
     private final Conscience conscience;
     private final Job job;
     /** Platform threads, since they read files. They end when idle. */
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(AT_ONCE, AT_ONCE, 10, TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name("repair-", 0).factory());
-    private final BlockBuffers blocks = new BlockBuffers(AT_ONCE, LONGEST);
-    private final StripeBuffers stripes = new StripeBuffers(STRIPE_CELLS, LONGEST);
+    private final ThreadPoolExecutor threads;
+    private final BlockBuffers blocks;
+    private final StripeBuffers stripes;
 
     ChunkRepairer(RepairPlanner planner, Job job) {
         this.planner = planner;
         this.directory = planner.directory();
         this.conscience = planner.conscience();
         this.job = job;
+        int atOnce = conscience.bulkWrites();
+        threads = new ThreadPoolExecutor(atOnce, atOnce, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("repair-", 0).factory());
+        blocks = new BlockBuffers(atOnce, LONGEST);
+        // Each pool stays within a sixteenth of the heap's size, but for the least.
+        stripes = new StripeBuffers(Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16 * STRIPE_CELLS, atOnce * STRIPE_CELLS), LONGEST);
         threads.allowCoreThreadTimeOut(true);
     }
 

@@ -32,8 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RepairPass implements Job.Visitor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairPass.class);
-    /** Batches: one is planned and one is committed while the files of a third are written. */
-    private static final int AT_ONCE = 3;
+    
 
     private final RepairPlanner planner;
     private final Conscience conscience;
@@ -41,7 +40,9 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
     private final Job job;
     private final Scope scope;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final Semaphore slots = new Semaphore(AT_ONCE);
+    /** Batches: one is planned and one is committed while each disk works on another. */
+    private final int atOnce;
+    private final Semaphore slots;
     private final ChunkRepairer.Batch batch = new ChunkRepairer.Batch();
     private @Nullable ContainerRef container;
     private int least = 1;
@@ -68,6 +69,8 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         this.repairer = repairer;
         this.job = job;
         this.scope = scope;
+        atOnce = 2 + Math.max(1, conscience.own().size());
+        slots = new Semaphore(atOnce);
     }
 
     /** The most urgent work of this node that the pass did not attempt. */
@@ -269,8 +272,8 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
     @Override
     public void await() throws InterruptedException {
         submit();
-        slots.acquire(AT_ONCE);
-        slots.release(AT_ONCE);
+        slots.acquire(atOnce);
+        slots.release(atOnce);
     }
 
     @Override
