@@ -1,5 +1,6 @@
 package io.spillway.dashboard;
 
+import io.spillway.cluster.api.text.PrintableWriter;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -87,6 +88,10 @@ class ExternalLoginPages {
         Optional<String> attempt = request.getCookies().findCookie(cookie("").getName()).map(Cookie::getValue)
                 .filter(value -> !value.isEmpty());
         if (attempt.isEmpty() || state == null || code == null) {
+            String error = request.getParameters().get("error");
+            if (attempt.isPresent() && error != null) {
+                LOG.info("the identity provider refused a login: {}", PrintableWriter.line("%.50s: %.300s".formatted(error, request.getParameters().get("error_description"))));
+            }
             return page(HttpStatus.BAD_REQUEST,
                     "The login was refused, took too long, or began at another address. Log in again.");
         }

@@ -1,5 +1,9 @@
 package io.spillway.identity.sso;
 
+import java.util.Optional;
+import io.spillway.cluster.api.text.PrintableWriter;
+import java.util.Objects;
+import java.io.InputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -50,6 +54,8 @@ import org.jspecify.annotations.Nullable;
 public final class OidcProvider {
     private static final int TIMEOUT_MILLIS = (int) SsoSettings.TIMEOUT.toMillis();
     private static final int MAX_RESPONSE = 512 << 10;
+    /** Enough for {@code error} and {@code error_description}. */
+    private static final int MAX_ERROR = 600;
 
     private final SsoSettings.Oidc settings;
     private final SSLSocketFactory tls;
@@ -58,7 +64,7 @@ public final class OidcProvider {
     private volatile @Nullable Discovery discovery;
 
     /** @param keys cached, and fetched again at a limited rate when a token names an unknown one */
-    private record Discovery(URI authorization, URI token, JWKSource<SecurityContext> keys) {}
+    private record Discovery(URI authorization, URI token, Optional<URI> userInfo, JWKSource<SecurityContext> keys) {}
 
     OidcProvider(SsoSettings.Oidc settings, SSLContext tls, InstantSource clock) {
         this.settings = settings;
@@ -69,8 +75,8 @@ public final class OidcProvider {
 
     /** Verifies a token that a client presents to STS. */
     public ExternalUser verify(String token) throws IamException {
-        return verify(token, Stream.concat(Stream.of(settings.clientId()), settings.audiences().stream()).toList(),
-                new JWTClaimsSet.Builder());
+        List<String> audiences = Stream.concat(Stream.of(settings.clientId()), settings.audiences().stream()).toList();
+        return user(verify(token, audiences, new JWTClaimsSet.Builder()), audiences);
     }
 
     /**
@@ -93,18 +99,61 @@ public final class OidcProvider {
             throw new IamException(Code.INVALID_IDENTITY, "This login was not started in this browser. Log in again.");
         }
         try {
-            String token = redeem(form(Map.of("grant_type", "authorization_code", "code", code, "client_id",
-                    settings.clientId(), "redirect_uri", settings.redirect().orElseThrow().toString(), "code_verifier",
-                    hash("verifier" + attempt))));
-            return verify(token, List.of(settings.clientId()),
-                    new JWTClaimsSet.Builder().claim("nonce", hash("nonce" + attempt)));
+            Map<String, Object> tokens = redeem(code, hash("verifier" + attempt));
+            List<String> audiences = List.of(settings.clientId());
+            JWTClaimsSet claims = withUserInfo(verify(field(tokens, "id_token"), audiences, new JWTClaimsSet.Builder().claim("nonce", hash("nonce" + attempt))), tokens);
+            if (claims.getClaim(settings.groupsClaim()) == null && claims.getClaim("_claim_names") instanceof Map<?, ?> links && links.containsKey(settings.groupsClaim())) {
+                throw new IamException(Code.ACCESS_DENIED, "You are in more groups than the identity provider puts into a token."
+                        + " Ask its administrator to send only the groups that are assigned to this application.");
+            }
+            return user(claims, audiences);
         } catch (IOException | ParseException e) {
             throw failures.of(e);
         }
     }
 
-    private String redeem(String form) throws IOException, ParseException, IamException {
-        var connection = (HttpURLConnection) discover().token.toURL().openConnection();
+    private Map<String, Object> redeem(String code, String verifier) throws IOException, ParseException, IamException {
+        Map<String, String> fields = new HashMap<>(Map.of("grant_type", "authorization_code", "code", code,
+                "redirect_uri", settings.redirect().orElseThrow().toString(), "code_verifier", verifier));
+        Optional<String> authorization = Optional.empty();
+        // Okta refuses a client that names itself in both ways.
+        if (settings.secretFile().isPresent()) {
+            String client = encode(settings.clientId()) + ":" + encode(Files.readString(settings.secretFile().get()).strip());
+            authorization = Optional.of("Basic " + Base64.getEncoder().encodeToString(client.getBytes(StandardCharsets.UTF_8)));
+        } else {
+            fields.put("client_id", settings.clientId());
+        }
+        return request(discover().token, authorization, Optional.of(form(fields)));
+    }
+
+    /** Okta keeps groups and {@code email_verified} out of the ID token. The token's own claims stay, and count alone if UserInfo fails. */
+    private JWTClaimsSet withUserInfo(JWTClaimsSet token, Map<String, Object> tokens) throws IamException {
+        Optional<URI> endpoint = discover().userInfo;
+        boolean lacksGroups = token.getClaim(settings.groupsClaim()) == null;
+        boolean lacksEmail = token.getClaim("email_verified") == null;
+        var claims = new JWTClaimsSet.Builder(token);
+        try {
+            if (endpoint.isPresent() && (lacksGroups || lacksEmail)) {
+                Map<String, Object> info = request(endpoint.get(), Optional.of("Bearer " + field(tokens, "access_token")), Optional.empty());
+                // OpenID Connect Core, section 5.3.2.
+                if (!field(info, "sub").equals(token.getSubject())) {
+                    throw new IOException("its UserInfo describes another user");
+                }
+                if (lacksGroups) {
+                    claims.claim(settings.groupsClaim(), info.get(settings.groupsClaim()));
+                }
+                if (lacksEmail) {
+                    claims.claim("email", info.get("email")).claim("email_verified", info.get("email_verified"));
+                }
+            }
+        } catch (IOException | ParseException e) {
+            IamException _ = failures.of(e);
+        }
+        return claims.build();
+    }
+
+    private Map<String, Object> request(URI endpoint, Optional<String> authorization, Optional<String> form) throws IOException, ParseException, IamException {
+        var connection = (HttpURLConnection) endpoint.toURL().openConnection();
         try {
             if (connection instanceof HttpsURLConnection secure) {
                 secure.setSSLSocketFactory(tls);
@@ -112,29 +161,30 @@ public final class OidcProvider {
             connection.setConnectTimeout(TIMEOUT_MILLIS);
             connection.setReadTimeout(TIMEOUT_MILLIS);
             connection.setInstanceFollowRedirects(false);
-            connection.setDoOutput(true);
             connection.setRequestProperty("Accept", "application/json");
-            if (settings.secretFile().isPresent()) {
-                String client = encode(settings.clientId()) + ":"
-                        + encode(Files.readString(settings.secretFile().get()).strip());
-                connection.setRequestProperty("Authorization",
-                        "Basic " + Base64.getEncoder().encodeToString(client.getBytes(StandardCharsets.UTF_8)));
+            authorization.ifPresent(value -> connection.setRequestProperty("Authorization", value));
+            if (form.isPresent()) {
+                connection.setDoOutput(true);
+                connection.getOutputStream().write(form.get().getBytes(StandardCharsets.UTF_8));
             }
-            connection.getOutputStream().write(form.getBytes(StandardCharsets.UTF_8));
-            if (connection.getResponseCode() == HttpURLConnection.HTTP_BAD_REQUEST) {
-                throw new IamException(Code.INVALID_IDENTITY,
-                        "The identity provider refused the login code, which may be used or expired. Log in again.");
+            int status = connection.getResponseCode();
+            if (status != HttpURLConnection.HTTP_OK) {
+                InputStream body = Objects.requireNonNullElse(connection.getErrorStream(), InputStream.nullInputStream());
+                String error = new String(body.readNBytes(MAX_ERROR), StandardCharsets.UTF_8);
+                var refusal = new IOException(endpoint + " answered " + status + ": " + PrintableWriter.line(error));
+                if (form.isPresent() && error.contains("invalid_grant")) {
+                    IamException _ = failures.of(refusal);
+                    throw new IamException(Code.INVALID_IDENTITY, "The identity provider refused the login code, which may be used or expired. Log in again.");
+                }
+                throw refusal;
             }
-            return field(
-                    JSONObjectUtils.parse(
-                            new String(connection.getInputStream().readNBytes(MAX_RESPONSE), StandardCharsets.UTF_8)),
-                    "id_token");
+            return JSONObjectUtils.parse(new String(connection.getInputStream().readNBytes(MAX_RESPONSE), StandardCharsets.UTF_8));
         } finally {
             connection.disconnect();
         }
     }
 
-    private ExternalUser verify(String token, List<String> audiences, JWTClaimsSet.Builder expected)
+    private JWTClaimsSet verify(String token, List<String> audiences, JWTClaimsSet.Builder expected)
             throws IamException {
         try {
             SignedJWT signed = SignedJWT.parse(token);
@@ -151,7 +201,7 @@ public final class OidcProvider {
                     return Date.from(clock.instant());
                 }
             });
-            return user(processor.process(signed, null), audiences);
+            return processor.process(signed, null);
         } catch (ExpiredJWTException _) {
             throw new IamException(Code.EXPIRED_IDENTITY,
                     "The identity token has expired; get a new one from the provider.");
@@ -212,6 +262,7 @@ public final class OidcProvider {
         boolean login = settings.redirect().isPresent();
         return new Discovery(endpoint(document, login ? "authorization_endpoint" : "issuer"),
                 endpoint(document, login ? "token_endpoint" : "issuer"),
+                document.get("userinfo_endpoint") instanceof String url ? Optional.of(URI.create(url)).filter(SsoSettings.Oidc::isProtected) : Optional.empty(),
                 JWKSourceBuilder.<SecurityContext>create(endpoint(document, "jwks_uri").toURL(), http)
                         .refreshAheadCache(false).build());
     }

@@ -1,5 +1,8 @@
 package io.spillway.identity.sso;
 
+import org.slf4j.Logger;
+import io.spillway.cluster.api.text.PrintableWriter;
+import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -20,6 +23,9 @@ import io.spillway.keys.MasterKey;
  * login, so a node starts without them. A token is sealed with the master key, so the leader accepts what a follower issued.
  */
 public final class SingleSignOn {
+    private static final Logger LOG = LoggerFactory.getLogger(SingleSignOn.class);
+    /** As many as Entra ID sends. */
+    private static final int LOGGED_GROUPS = 200;
     private static final String PREFIX = "sso.";
     private static final String PURPOSE = "a dashboard login";
 
@@ -66,10 +72,16 @@ public final class SingleSignOn {
         String role = settings.groupsByRole().entrySet().stream()
                 .filter(entry -> !Collections.disjoint(entry.getValue(), user.groups())).map(Map.Entry::getKey)
                 .findFirst()
-                .orElseThrow(() -> new IamException(Code.ACCESS_DENIED, "No group of " + user.name()
-                        + " has a role here. Ask an operator to add one to sso.viewers, sso.authors or sso.operators."));
+                .orElseThrow(() -> withoutRole(user));
         SealedSecret sealed = master.seal(new Secret(clock.instant() + " " + role + " " + user.name()), PURPOSE);
         return new Secret(PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(sealed.bytes()));
+    }
+
+    private static IamException withoutRole(ExternalUser user) {
+        LOG.info("{} has no role; the provider sent {} groups: {}", PrintableWriter.line(user.name()), user.groups().size(),
+                user.groups().stream().limit(LOGGED_GROUPS).map(PrintableWriter::line).toList());
+        return new IamException(Code.ACCESS_DENIED, "No group of " + user.name()
+                + " has a role here. Ask an operator to add one to sso.viewers, sso.authors or sso.operators; the node's log lists your groups.");
     }
 
     /** Empty if the token is not from {@link #adminToken}, has expired, or predates a rotation of the master key. */
