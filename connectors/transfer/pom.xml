@@ -10,6 +10,7 @@
   <artifactId>transfer</artifactId>
   <name>Spillway: import and export</name>
   <dependencies>
+    <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>line</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>

@@ -1,9 +1,10 @@
 package io.spillway.bench;
 
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+
 import io.spillway.bench.Measurement.Figure;
 
 /** What importing a file of 100 KiB costs its volume, by the counters of a loop device. The metadata is on another disk. */
@@ -19,7 +20,8 @@ record ImportFlushes(Bed bed, long files) implements Scenario {
             bed.withFolder(type, folder -> {
                 String image = folder.resolve("image").toString();
                 Path disk = Files.createDirectory(folder.resolve("disk"));
-                Imports.run(new ProcessBuilder("truncate", "--size", String.valueOf((4L << 30) + (TURNS * files << 17)), image));
+                Imports.run(new ProcessBuilder("truncate", "--size", String.valueOf((4L << 30) + (TURNS * files << 17)),
+                        image));
                 Imports.run(new ProcessBuilder("mkfs." + type, "-q", image));
                 Imports.run(new ProcessBuilder("mount", "-o", "loop", image, disk.toString()));
                 try {
@@ -43,8 +45,10 @@ record ImportFlushes(Bed bed, long files) implements Scenario {
                 long writes = counter(stat, WRITES);
                 long flushes = counter(stat, FLUSHES);
                 Imports.importFolder(bed, appliance, share, "turn-" + turn);
-                report.add(new Figure("writes on " + type, "per file", (counter(stat, WRITES) - writes) / (double) files));
-                report.add(new Figure("flushes on " + type, "per 100 files", 100.0 * (counter(stat, FLUSHES) - flushes) / files));
+                report.add(
+                        new Figure("writes on " + type, "per file", (counter(stat, WRITES) - writes) / (double) files));
+                report.add(new Figure("flushes on " + type, "per 100 files",
+                        100.0 * (counter(stat, FLUSHES) - flushes) / files));
             }
         }
     }

@@ -1,21 +1,22 @@
 package io.spillway.bench;
 
-import java.time.Duration;
-import java.util.stream.IntStream;
-import java.util.OptionalLong;
-import java.nio.file.Files;
-import java.util.Objects;
-import java.util.ArrayList;
-import java.util.Optional;
 import java.io.IOException;
-import java.util.UUID;
-import java.util.Map;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.Path;
 import java.io.InputStream;
-import java.util.List;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
 import io.spillway.bench.Measurement.Figure;
 
 /**
@@ -40,23 +41,28 @@ record SlowVolumes(Bed bed, Duration delay, Duration time) implements Scenario {
             Map<String, List<Path>> slots = new HashMap<>();
             for (int count : List.of(1, MANY)) {
                 for (String slot : List.of("from-" + count, "to-" + count)) {
-                    List<Path> disks = IntStream.range(all.size(), all.size() + count).mapToObj(disk -> folder.toAbsolutePath().resolve("slow-" + disk)).toList();
+                    List<Path> disks = IntStream.range(all.size(), all.size() + count)
+                            .mapToObj(disk -> folder.toAbsolutePath().resolve("slow-" + disk)).toList();
                     all.addAll(disks);
                     slots.put(slot, disks);
-                    settings.addAll(List.of("slots." + slot + "=" + joined(disks), "storage-policies." + slot + "=copies(1) on " + slot));
+                    settings.addAll(List.of("slots." + slot + "=" + joined(disks),
+                            "storage-policies." + slot + "=copies(1) on " + slot));
                 }
             }
             settings.add("volumes=" + joined(all));
             Path data = folder.resolve("data");
-            String _ = bed.launcher().run(List.of("node", "init", "--data", data.toString(), "--set", settings.getLast()));
+            String _ = bed.launcher()
+                    .run(List.of("node", "init", "--data", data.toString(), "--set", settings.getLast()));
             try (Appliance node = Appliance.start(slowed(folder), data, settings)) {
                 Rates _ = turn(node, slots, MANY, bed.warmUp());
                 for (int turn = 0; turn < TURNS; turn++) {
                     Rates one = turn(node, slots, 1, time);
                     Rates many = turn(node, slots, MANY, time);
                     List.of(one.ingest, many.ingest, one.repair, many.repair).forEach(report::add);
-                    report.add(new Figure("ingest, 12 volumes / 1", "x", many.ingest.perSecond() / one.ingest.perSecond()));
-                    report.add(new Figure("repair, 12 volumes / 1", "x", many.repair.perSecond() / one.repair.perSecond()));
+                    report.add(new Figure("ingest, 12 volumes / 1", "x",
+                            many.ingest.perSecond() / one.ingest.perSecond()));
+                    report.add(new Figure("repair, 12 volumes / 1", "x",
+                            many.repair.perSecond() / one.repair.perSecond()));
                 }
             }
         });
@@ -70,18 +76,22 @@ record SlowVolumes(Bed bed, Duration delay, Duration time) implements Scenario {
         try (InputStream source = Objects.requireNonNull(SlowVolumes.class.getResourceAsStream("slow-disks.c"))) {
             Files.copy(source, folder.resolve("disks.c"));
         }
-        Imports.run(new ProcessBuilder("cc", "-Wall", "-Werror", "-O", "-shared", "-fPIC", "-DDELAY_MS=" + delay.toMillis(), "-o", "disks.so", "disks.c").directory(folder.toFile()));
+        Imports.run(new ProcessBuilder("cc", "-Wall", "-Werror", "-O", "-shared", "-fPIC",
+                "-DDELAY_MS=" + delay.toMillis(), "-o", "disks.so", "disks.c").directory(folder.toFile()));
         Files.createSymbolicLink(folder.resolve("spillway"), bed.launcher().script().toAbsolutePath());
-        Path script = Files.writeString(folder.resolve("start"), "#!/bin/sh\nLD_PRELOAD=${0%/*}/disks.so exec \"${0%/*}/spillway\" \"$@\"\n");
+        Path script = Files.writeString(folder.resolve("start"),
+                "#!/bin/sh\nLD_PRELOAD=${0%/*}/disks.so exec \"${0%/*}/spillway\" \"$@\"\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         return Launcher.normal(script, bed.launcher().javaOptions());
     }
 
-    private Rates turn(Appliance node, Map<String, List<Path>> slots, int disks, Duration length) throws IOException, InterruptedException {
+    private Rates turn(Appliance node, Map<String, List<Path>> slots, int disks, Duration length)
+            throws IOException, InterruptedException {
         String bucket = "b-" + UUID.randomUUID();
         S3Load s3 = node.load(bucket);
         s3.createBucketAs("from-" + disks);
-        Measurement ingest = new Load("ingest, volumes: " + disks, CLIENTS, Long.MAX_VALUE, length, OptionalLong.of(node.pid())).run(() -> s3.puts(BODY));
+        Measurement ingest = new Load("ingest, volumes: " + disks, CLIENTS, Long.MAX_VALUE, length,
+                OptionalLong.of(node.pid())).run(() -> s3.puts(BODY));
 
         List<Path> to = Objects.requireNonNull(slots.get("to-" + disks));
         long before = awaitChunks(to, 0);
@@ -97,8 +107,10 @@ record SlowVolumes(Bed bed, Duration delay, Duration time) implements Scenario {
         long begun = System.nanoTime();
         ProcessUsage usage = ProcessUsage.of(node.pid());
         long moved = awaitChunks(to, before + ingest.operations()) - first;
-        return new Rates(ingest, new Measurement("repair, volumes: " + disks, moved, moved * BODY.size(), (System.nanoTime() - begun) / 1e9, 0, new Latencies(),
-                Optional.of(ProcessUsage.of(node.pid()).since(usage))));
+        return new Rates(ingest,
+                new Measurement("repair, volumes: " + disks, moved, moved * BODY.size(),
+                        (System.nanoTime() - begun) / 1e9, 0, new Latencies(),
+                        Optional.of(ProcessUsage.of(node.pid()).since(usage))));
     }
 
     /** Returns how many chunks the volumes hold, once there are so many. */

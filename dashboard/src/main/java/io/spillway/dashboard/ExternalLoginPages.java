@@ -1,6 +1,5 @@
 package io.spillway.dashboard;
 
-import io.spillway.cluster.api.text.PrintableWriter;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -31,6 +30,7 @@ import io.spillway.admin.AdminKeyAnswer;
 import io.spillway.admin.call.AccessCalls;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.text.PrintableWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +90,8 @@ class ExternalLoginPages {
         if (attempt.isEmpty() || state == null || code == null) {
             String error = request.getParameters().get("error");
             if (attempt.isPresent() && error != null) {
-                LOG.info("the identity provider refused a login: {}", PrintableWriter.line("%.50s: %.300s".formatted(error, request.getParameters().get("error_description"))));
+                LOG.info("the identity provider refused a login: {}", PrintableWriter
+                        .line("%.50s: %.300s".formatted(error, request.getParameters().get("error_description"))));
             }
             return page(HttpStatus.BAD_REQUEST,
                     "The login was refused, took too long, or began at another address. Log in again.");

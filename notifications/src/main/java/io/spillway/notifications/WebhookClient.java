@@ -2,6 +2,7 @@ package io.spillway.notifications;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ProxySelector;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,9 +16,12 @@ import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.auth.SystemDefaultCredentialsProvider;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.HttpEntity;
@@ -27,7 +31,8 @@ import org.apache.hc.core5.util.Timeout;
 
 /**
  * Sends messages to one webhook. The address is checked when a connection is made, and the connection goes to the very
- * address that was checked: a name that points elsewhere a moment later gains nothing. Redirects are not followed.
+ * address that was checked: a name that points elsewhere a moment later gains nothing. Redirects are not followed. Through the JVM's
+ * proxy, which gets no name with a private address, the proxy resolves the name again.
  */
 public final class WebhookClient implements AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(5);
@@ -51,9 +56,12 @@ public final class WebhookClient implements AutoCloseable {
                 .setSocketTimeout(Timeout.of(timeout)).build();
         this.http = HttpClients.custom()
                 .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
+                        .setTlsSocketStrategy(DefaultClientTlsStrategy.createSystemDefault())
                         .setDnsResolver(new CheckedAddresses(webhook.inside())).setDefaultConnectionConfig(connecting)
                         .setMaxConnPerRoute(connections).setMaxConnTotal(connections).build())
                 .setDefaultRequestConfig(RequestConfig.custom().setResponseTimeout(Timeout.of(timeout)).build())
+                .setRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()))
+                .setDefaultCredentialsProvider(new SystemDefaultCredentialsProvider())
                 .disableRedirectHandling().disableAutomaticRetries().disableCookieManagement().disableAuthCaching()
                 .setUserAgent("Spillway").build();
     }

@@ -21,6 +21,7 @@ import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
 import io.spillway.appliance.configuration.NodeConfiguration;
 import io.spillway.appliance.node.NodeRestore;
+import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.VaultConnection;
 import io.spillway.cli.common.AnswerOptions;
@@ -127,6 +128,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             formerKeys.add(RecoveryCommand.read(file));
         }
         var configuration = options.builder().build();
+        OutgoingConnections.configure(configuration);
         NodeConfiguration node = configuration.node();
         try (RestoreSource from = RestoreSource.open(describe(name, target),
                 new TargetProviders(node.data(), node.volumes()))) {

@@ -16,13 +16,15 @@ import io.spillway.identity.sso.SsoSettings;
 /**
  * Everything that an operator can set on an appliance.
  *
+ * @param authorities that all outgoing connections trust
  * @param settings every key as it was written, and where
  */
 public record Configuration(NodeConfiguration node, StoreConfiguration store, EncryptionConfiguration encryption,
         TierConfiguration tier,
         S3Configuration s3, SwiftConfiguration swift, AdminConfiguration admin, SsoSettings sso, LogConfiguration log,
         TransferConfiguration transfer,
-        BootstrapConfiguration bootstrap, Duration rpo, List<String> functionHosts, List<Setting> settings) {
+        BootstrapConfiguration bootstrap, Duration rpo, List<String> functionHosts, Optional<Path> authorities,
+        List<Setting> settings) {
     public Configuration {
         settings = List.copyOf(settings);
         if (rpo.toSeconds() < 10 || rpo.toDays() > 365) {
@@ -113,7 +115,7 @@ public record Configuration(NodeConfiguration node, StoreConfiguration store, En
                         AdminConfiguration.from(all),
                         SsoKeys.read(all),
                         LogConfiguration.from(all), TransferConfiguration.from(all), BootstrapConfiguration.from(all),
-                        all.get(Keys.SITE_RPO), all.list(Keys.FUNCTION_HOSTS),
+                        all.get(Keys.SITE_RPO), all.list(Keys.FUNCTION_HOSTS), all.get(Keys.CA_FILE),
                         all.all());
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException("invalid configuration: " + e.getMessage(), e);

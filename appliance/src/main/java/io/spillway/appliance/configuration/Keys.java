@@ -133,6 +133,8 @@ final class Keys {
     static final Key<Optional<Path>> VAULT_TOKEN_FILE = new Key<>("encryption.vault.token-file", SINGLE, ValueType.FILE,
             "",
             "A file with the Vault token. It is read for each request, so the token can be replaced at any time.");
+    static final Key<Optional<Path>> CA_FILE = new Key<>("network.ca-file", SINGLE, ValueType.FILE, "",
+            "A PEM file with additional certificate authorities for all outgoing connections, such as the system's /etc/ssl/certs/ca-certificates.crt.");
     static final Key<Optional<Path>> VAULT_CA = new Key<>("encryption.vault.ca", SINGLE, ValueType.FILE, "",
             "A PEM file with additional certificate authorities for Vault.");
     static final Key<Optional<String>> VAULT_KEY = new Key<>("encryption.vault.key", SINGLE,
@@ -248,7 +250,7 @@ final class Keys {
     private static final List<Key<?>> GENERAL = List.of(DATA, VOLUMES, BUCKETS, PROFILE, SLOTS, STORAGE_POLICIES,
             DEFAULT_STORAGE_POLICY,
             ENCRYPT_ALWAYS, ENCRYPT_EXISTING, VAULT_ADDRESS, VAULT_TOKEN_FILE, VAULT_CA, VAULT_KEY, VAULT_MASTER_KEY,
-            SSE_C_OVER_HTTP,
+            SSE_C_OVER_HTTP, CA_FILE,
             METACHUNK_SIZE, INLINE_MAX,
             IDLE_UPLOADS, KEPT_CHANGES, OPEN_BUCKETS, LONGEST_RETENTION, VERIFY_EVERY, ACCOUNT_BUCKETS, ACCOUNT_UPLOADS,
             ACCOUNT_OBJECTS,

@@ -3,7 +3,7 @@ package io.spillway.appliance.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
@@ -27,14 +27,10 @@ public record VaultConnection(Optional<VaultKeyService> client, MasterKeySource 
 
     private static SSLContext tls(Optional<Path> authorities) throws StartException {
         try {
-            SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, authorities.isEmpty()
-                    ? null
-                    : new Network(Route.SDK_DEFAULT, Network.certificates(Files.readString(authorities.get())))
-                            .trustManagers(),
-                    null);
-            return tls;
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            return new Network(Route.SDK_DEFAULT,
+                    authorities.isEmpty() ? List.of() : Network.certificates(Files.readString(authorities.get())))
+                    .tls();
+        } catch (IOException | IllegalArgumentException e) {
             throw new StartException("encryption.vault.ca must name a PEM file with certificates: " + e, e);
         }
     }

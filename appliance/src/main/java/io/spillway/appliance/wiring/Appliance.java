@@ -21,6 +21,7 @@ import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.Bootstrap;
+import io.spillway.appliance.node.OutgoingConnections;
 import io.spillway.appliance.node.ReadOnlyView;
 import io.spillway.appliance.node.StartException;
 import io.spillway.appliance.transfer.TransferRequests;
@@ -124,6 +125,7 @@ public final class Appliance implements AutoCloseable {
     public static Appliance start(Configuration configuration, String release, Map<String, String> environment,
             Clock clock, Optional<String> invitation)
             throws StartException, DataDirectoryException, CredentialsException {
+        OutgoingConnections.configure(configuration);
         ShutdownStack shutdown = new ShutdownStack();
         boolean started = false;
         try {

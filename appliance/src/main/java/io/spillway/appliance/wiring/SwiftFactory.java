@@ -3,7 +3,6 @@ package io.spillway.appliance.wiring;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import io.spillway.appliance.node.StartException;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.account.SealedFunctions;
+import io.spillway.cluster.api.access.ProxyLogin;
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -103,7 +103,7 @@ final class SwiftFactory {
             return settings.isEmpty()
                     ? Optional.empty()
                     : Optional.of(shutdown.add("Keystone client", new Keystone(settings.get(),
-                            HttpClient.newBuilder().sslContext(configuration.sso().tls()).build(), clock)));
+                            ProxyLogin.httpClient().sslContext(configuration.sso().tls()).build(), clock)));
         } catch (IOException | GeneralSecurityException e) {
             throw new StartException("sso.ca-file cannot be used (" + e + "); name a file of PEM certificates", e);
         }

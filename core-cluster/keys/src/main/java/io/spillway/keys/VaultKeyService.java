@@ -2,6 +2,7 @@ package io.spillway.keys;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -23,6 +24,7 @@ import javax.net.ssl.SSLContext;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.spillway.cluster.api.access.ProxyLogin;
 import io.spillway.cluster.api.encryption.DataKey;
 import io.spillway.cluster.api.encryption.KeyService;
 import io.spillway.cluster.api.name.AccountName;
@@ -50,7 +52,7 @@ public final class VaultKeyService implements KeyService, AutoCloseable {
     public VaultKeyService(String engine, Path tokenFile, SSLContext tls) {
         this.engine = engine;
         this.tokenFile = tokenFile;
-        client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).sslContext(tls)
+        client = ProxyLogin.httpClient().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).sslContext(tls)
                 .build();
     }
 
@@ -87,9 +89,12 @@ public final class VaultKeyService implements KeyService, AutoCloseable {
 
     private Map<String, String> post(String operation, String key, String body) throws ObjectStoreException {
         try {
-            HttpResponse<byte[]> response = send(
-                    HttpRequest.newBuilder(URI.create(engine + "/" + operation + "/" + key))
-                            .header("X-Vault-Token", token()).POST(HttpRequest.BodyPublishers.ofString(body)).build());
+            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(engine + "/" + operation + "/" + key))
+                    .header("X-Vault-Token", token()).POST(HttpRequest.BodyPublishers.ofString(body));
+            HttpResponse<byte[]> response = send(request.build());
+            if (response.statusCode() == 307) {
+                response = send(request.uri(activeNode(response)).build());
+            }
             Map<String, String> answer = strings(response.body());
             String error = answer.getOrDefault("/errors/0", "").replaceAll("\\s+", " ").strip();
             return switch (response.statusCode()) {
@@ -105,6 +110,20 @@ public final class VaultKeyService implements KeyService, AutoCloseable {
             Thread.currentThread().interrupt();
             throw unavailable("the request was interrupted");
         }
+    }
+
+    /** A standby that does not forward requests names the active node. The token follows only over TLS. */
+    private static URI activeNode(HttpResponse<?> redirect) throws IOException {
+        String location = redirect.headers().firstValue("Location").orElse("");
+        try {
+            URI active = new URI(location);
+            if ("https".equals(active.getScheme()) && active.getHost() != null) {
+                return active;
+            }
+        } catch (URISyntaxException _) {
+            // Reported below.
+        }
+        throw new IOException("a standby redirects to \"" + location + "\"; give Vault an https api_addr");
     }
 
     /** A request's own timeout would not cover a body that stalls. */

@@ -1,10 +1,7 @@
 package io.spillway.identity.sso;
 
-import java.util.Optional;
-import io.spillway.cluster.api.text.PrintableWriter;
-import java.util.Objects;
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -18,6 +15,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,6 +47,7 @@ import com.nimbusds.jwt.proc.ExpiredJWTException;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.digest.Digests;
+import io.spillway.cluster.api.text.PrintableWriter;
 import org.jspecify.annotations.Nullable;
 
 /** An OpenID Connect provider: verifies its tokens, and runs the authorization code flow with PKCE. */
@@ -101,10 +101,14 @@ public final class OidcProvider {
         try {
             Map<String, Object> tokens = redeem(code, hash("verifier" + attempt));
             List<String> audiences = List.of(settings.clientId());
-            JWTClaimsSet claims = withUserInfo(verify(field(tokens, "id_token"), audiences, new JWTClaimsSet.Builder().claim("nonce", hash("nonce" + attempt))), tokens);
-            if (claims.getClaim(settings.groupsClaim()) == null && claims.getClaim("_claim_names") instanceof Map<?, ?> links && links.containsKey(settings.groupsClaim())) {
-                throw new IamException(Code.ACCESS_DENIED, "You are in more groups than the identity provider puts into a token."
-                        + " Ask its administrator to send only the groups that are assigned to this application.");
+            JWTClaimsSet claims = withUserInfo(verify(field(tokens, "id_token"), audiences,
+                    new JWTClaimsSet.Builder().claim("nonce", hash("nonce" + attempt))), tokens);
+            if (claims.getClaim(settings.groupsClaim()) == null
+                    && claims.getClaim("_claim_names") instanceof Map<?, ?> links
+                    && links.containsKey(settings.groupsClaim())) {
+                throw new IamException(Code.ACCESS_DENIED,
+                        "You are in more groups than the identity provider puts into a token."
+                                + " Ask its administrator to send only the groups that are assigned to this application.");
             }
             return user(claims, audiences);
         } catch (IOException | ParseException e) {
@@ -118,8 +122,10 @@ public final class OidcProvider {
         Optional<String> authorization = Optional.empty();
         // Okta refuses a client that names itself in both ways.
         if (settings.secretFile().isPresent()) {
-            String client = encode(settings.clientId()) + ":" + encode(Files.readString(settings.secretFile().get()).strip());
-            authorization = Optional.of("Basic " + Base64.getEncoder().encodeToString(client.getBytes(StandardCharsets.UTF_8)));
+            String client = encode(settings.clientId()) + ":"
+                    + encode(Files.readString(settings.secretFile().get()).strip());
+            authorization = Optional
+                    .of("Basic " + Base64.getEncoder().encodeToString(client.getBytes(StandardCharsets.UTF_8)));
         } else {
             fields.put("client_id", settings.clientId());
         }
@@ -134,7 +140,8 @@ public final class OidcProvider {
         var claims = new JWTClaimsSet.Builder(token);
         try {
             if (endpoint.isPresent() && (lacksGroups || lacksEmail)) {
-                Map<String, Object> info = request(endpoint.get(), Optional.of("Bearer " + field(tokens, "access_token")), Optional.empty());
+                Map<String, Object> info = request(endpoint.get(),
+                        Optional.of("Bearer " + field(tokens, "access_token")), Optional.empty());
                 // OpenID Connect Core, section 5.3.2.
                 if (!field(info, "sub").equals(token.getSubject())) {
                     throw new IOException("its UserInfo describes another user");
@@ -152,7 +159,8 @@ public final class OidcProvider {
         return claims.build();
     }
 
-    private Map<String, Object> request(URI endpoint, Optional<String> authorization, Optional<String> form) throws IOException, ParseException, IamException {
+    private Map<String, Object> request(URI endpoint, Optional<String> authorization, Optional<String> form)
+            throws IOException, ParseException, IamException {
         var connection = (HttpURLConnection) endpoint.toURL().openConnection();
         try {
             if (connection instanceof HttpsURLConnection secure) {
@@ -169,16 +177,19 @@ public final class OidcProvider {
             }
             int status = connection.getResponseCode();
             if (status != HttpURLConnection.HTTP_OK) {
-                InputStream body = Objects.requireNonNullElse(connection.getErrorStream(), InputStream.nullInputStream());
+                InputStream body = Objects.requireNonNullElse(connection.getErrorStream(),
+                        InputStream.nullInputStream());
                 String error = new String(body.readNBytes(MAX_ERROR), StandardCharsets.UTF_8);
                 var refusal = new IOException(endpoint + " answered " + status + ": " + PrintableWriter.line(error));
                 if (form.isPresent() && error.contains("invalid_grant")) {
                     IamException _ = failures.of(refusal);
-                    throw new IamException(Code.INVALID_IDENTITY, "The identity provider refused the login code, which may be used or expired. Log in again.");
+                    throw new IamException(Code.INVALID_IDENTITY,
+                            "The identity provider refused the login code, which may be used or expired. Log in again.");
                 }
                 throw refusal;
             }
-            return JSONObjectUtils.parse(new String(connection.getInputStream().readNBytes(MAX_RESPONSE), StandardCharsets.UTF_8));
+            return JSONObjectUtils
+                    .parse(new String(connection.getInputStream().readNBytes(MAX_RESPONSE), StandardCharsets.UTF_8));
         } finally {
             connection.disconnect();
         }
@@ -262,7 +273,9 @@ public final class OidcProvider {
         boolean login = settings.redirect().isPresent();
         return new Discovery(endpoint(document, login ? "authorization_endpoint" : "issuer"),
                 endpoint(document, login ? "token_endpoint" : "issuer"),
-                document.get("userinfo_endpoint") instanceof String url ? Optional.of(URI.create(url)).filter(SsoSettings.Oidc::isProtected) : Optional.empty(),
+                document.get("userinfo_endpoint") instanceof String url
+                        ? Optional.of(URI.create(url)).filter(SsoSettings.Oidc::isProtected)
+                        : Optional.empty(),
                 JWKSourceBuilder.<SecurityContext>create(endpoint(document, "jwks_uri").toURL(), http)
                         .refreshAheadCache(false).build());
     }

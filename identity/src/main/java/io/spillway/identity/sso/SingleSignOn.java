@@ -1,8 +1,5 @@
 package io.spillway.identity.sso;
 
-import org.slf4j.Logger;
-import io.spillway.cluster.api.text.PrintableWriter;
-import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -15,8 +12,11 @@ import java.util.Optional;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.account.Secret;
+import io.spillway.cluster.api.text.PrintableWriter;
 import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.keys.MasterKey;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The configured identity providers, and the admin tokens of people who logged in through them. Providers are first contacted by a
@@ -78,7 +78,8 @@ public final class SingleSignOn {
     }
 
     private static IamException withoutRole(ExternalUser user) {
-        LOG.info("{} has no role; the provider sent {} groups: {}", PrintableWriter.line(user.name()), user.groups().size(),
+        LOG.info("{} has no role; the provider sent {} groups: {}", PrintableWriter.line(user.name()),
+                user.groups().size(),
                 user.groups().stream().limit(LOGGED_GROUPS).map(PrintableWriter::line).toList());
         return new IamException(Code.ACCESS_DENIED, "No group of " + user.name()
                 + " has a role here. Ask an operator to add one to sso.viewers, sso.authors or sso.operators; the node's log lists your groups.");

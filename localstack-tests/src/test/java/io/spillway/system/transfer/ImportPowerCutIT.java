@@ -1,20 +1,21 @@
 package io.spillway.system.transfer;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.spillway.system.appliance.Poll;
 import java.nio.file.Path;
+
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.disk.LoopDisk;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.services.s3.S3Client;
+
 import static io.spillway.system.transfer.Operator.bytes;
 import static io.spillway.system.transfer.Operator.id;
 import static io.spillway.system.transfer.Operator.oldFile;
 import static org.assertj.core.api.Assertions.assertThat;
-
 
 /** Imported files share their syncs. Only the volume loses power, so the metadata keeps every commit, and no sync of its log helps a chunk. */
 class ImportPowerCutIT {
@@ -53,7 +54,8 @@ class ImportPowerCutIT {
                 operator.await(id, job -> !job.get("state").asText().equals("running"));
                 for (int i = 0; i < FILES; i++) {
                     String key = "f" + i;
-                    assertThat(s3.getObjectAsBytes(request -> request.bucket("kept").key(key)).asByteArray()).as(key).isEqualTo(bytes(key, SIZE));
+                    assertThat(s3.getObjectAsBytes(request -> request.bucket("kept").key(key)).asByteArray()).as(key)
+                            .isEqualTo(bytes(key, SIZE));
                 }
             }
         }

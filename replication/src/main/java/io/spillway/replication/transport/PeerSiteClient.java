@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.spillway.cluster.api.access.ProxyLogin;
 import io.spillway.line.Lane;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.transport.PairKey.Call;
@@ -59,7 +60,7 @@ public final class PeerSiteClient implements AutoCloseable {
 
     private final List<URI> endpoints;
     private final PairKey key;
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT)
+    private final HttpClient http = ProxyLogin.httpClient().connectTimeout(CONNECT)
             .version(HttpClient.Version.HTTP_1_1).build();
     private final Semaphore room = new Semaphore(ALL_ANSWERS);
     private Place next = new Place(0, 0);

@@ -2,10 +2,8 @@ package io.spillway.cloud.b2;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
 
 import com.backblaze.b2.client.webApiHttpClient.HttpClientFactory;
 import io.spillway.cloud.api.network.Network;
@@ -67,16 +65,9 @@ final class BoundedHttp implements HttpClientFactory {
     }
 
     private static SSLConnectionSocketFactory tls(Network network) {
-        if (network.authorities().isEmpty()) {
-            return SSLConnectionSocketFactory.getSocketFactory();
-        }
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, network.trustManagers(), null);
-            return new SSLConnectionSocketFactory(context);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has TLS", e);
-        }
+        return network.addsAuthorities()
+                ? new SSLConnectionSocketFactory(network.tls())
+                : SSLConnectionSocketFactory.getSocketFactory();
     }
 
     private static HttpClientBuilder routed(Route route) {

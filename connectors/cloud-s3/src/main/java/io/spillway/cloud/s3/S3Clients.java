@@ -66,7 +66,7 @@ final class S3Clients {
         Apache5HttpClient.Builder http = Apache5HttpClient.builder().maxConnections(limits.connections())
                 .connectionTimeout(limits.connect()).connectionAcquisitionTimeout(limits.attempt())
                 .socketTimeout(limits.silence());
-        if (!network.authorities().isEmpty()) {
+        if (network.addsAuthorities()) {
             http.tlsTrustManagersProvider(network::trustManagers);
         }
         ProxyConfiguration.Builder explicit = ProxyConfiguration.builder().useEnvironmentVariableValues(false)

@@ -3,6 +3,9 @@ package io.spillway.transfer.s3;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -23,6 +26,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
+import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.network.Route;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Finding.Kind;
@@ -41,6 +46,7 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -97,7 +103,11 @@ public final class S3Source implements AutoCloseable {
         if (where.authorities().isPresent()) {
             TrustManager[] trusted = trust(where.authorities().get());
             http.tlsTrustManagersProvider(() -> trusted);
+        } else if (Network.DEFAULT.addsAuthorities()) {
+            http.tlsTrustManagersProvider(Network.DEFAULT::trustManagers);
         }
+        proxy(where.endpoint().orElseGet(() -> URI.create("https://s3.amazonaws.com")))
+                .ifPresent(http::proxyConfiguration);
         connections = http.build();
         direct = new DirectRequests(connections, accessKey, secretKey, token);
         S3ClientBuilder builder = S3Client.builder().region(Region.of(where.region())).httpClient(connections)
@@ -117,6 +127,18 @@ public final class S3Source implements AutoCloseable {
         where.endpoint().ifPresent(builder::endpointOverride);
         client = builder.build();
         line = new SourceLine(throttle);
+    }
+
+    /** The JVM's proxy for the source. Without one, the SDK still follows HTTP_PROXY. */
+    private static Optional<ProxyConfiguration> proxy(URI source) {
+        if (ProxySelector.getDefault().select(source).contains(Proxy.NO_PROXY)
+                || !(Route.fromEnvironment(source) instanceof Route.Proxied proxy)) {
+            return Optional.empty();
+        }
+        ProxyConfiguration.Builder through = ProxyConfiguration.builder().useEnvironmentVariableValues(false)
+                .useSystemPropertyValues(false);
+        proxy.login().ifPresent(login -> through.username(login.user()).password(login.password()));
+        return Optional.of(through.endpoint(URI.create(proxy.toString())).build());
     }
 
     private static TrustManager[] trust(String pem) throws TransferException.Refused {

@@ -1,11 +1,11 @@
 package io.spillway.cluster.chunk;
 
 import java.io.IOException;
-import java.lang.invoke.MethodHandles;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -33,7 +33,8 @@ public final class CachedPages {
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
     private final MethodHandle syncRange = function("sync_file_range",
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
-    private final MethodHandle syncAll = MethodHandles.dropArguments(function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT)), 1, long.class, long.class, int.class);
+    private final MethodHandle syncAll = MethodHandles.dropArguments(
+            function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT)), 1, long.class, long.class, int.class);
     private final MethodHandle close = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
     private CachedPages() {}

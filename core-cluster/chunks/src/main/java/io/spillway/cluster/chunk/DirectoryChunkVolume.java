@@ -57,7 +57,9 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         gate = new VolumeGate(id, root);
         folders = new VolumeFolders(root, disk);
         syncKeepsName = disk.syncKeepsName(root);
-        sharedSync = disk.maySyncFileSystem(root) ? Optional.of(new SharedSync(disk, root, SharedSync.PAUSE)) : Optional.empty();
+        sharedSync = disk.maySyncFileSystem(root)
+                ? Optional.of(new SharedSync(disk, root, SharedSync.PAUSE))
+                : Optional.empty();
         once = PageCache.passedIfPossible(root.resolve(VolumeIdentityFile.NAME));
     }
 

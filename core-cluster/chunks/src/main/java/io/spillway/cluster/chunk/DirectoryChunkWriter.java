@@ -1,10 +1,10 @@
 package io.spillway.cluster.chunk;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.Optional;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
 
@@ -28,7 +28,8 @@ final class DirectoryChunkWriter implements ChunkWriter {
     private long length;
     private boolean sealed;
 
-    DirectoryChunkWriter(DirectoryChunkVolume volume, ChunkId chunk, ChunkVolume.Urgency urgency) throws ChunkException {
+    DirectoryChunkWriter(DirectoryChunkVolume volume, ChunkId chunk, ChunkVolume.Urgency urgency)
+            throws ChunkException {
         this.urgency = urgency;
         this.volume = volume;
         this.chunk = chunk;

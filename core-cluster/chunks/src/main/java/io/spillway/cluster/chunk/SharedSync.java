@@ -1,15 +1,15 @@
 package io.spillway.cluster.chunk;
 
-import java.util.concurrent.CountDownLatch;
-import java.nio.file.Path;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 /**
  * Makes the sealed chunks of one volume durable together. Each sync of a file flushes the disk's cache, of which a hard disk does about a hundred a
  * second; one sync of the file system covers them all. A client's write joins a batch only when the disk is busy, and ends its gathering.

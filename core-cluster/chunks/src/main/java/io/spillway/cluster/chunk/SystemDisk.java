@@ -79,7 +79,8 @@ final class SystemDisk implements Disk {
     @Override
     public boolean maySyncFileSystem(Path folder) throws IOException {
         return syncKeepsName(folder)
-                && !Files.getAttribute(folder, "unix:dev").equals(Files.getAttribute(Path.of("/"), "unix:dev")) && CachedPages.reportsWriteErrors();
+                && !Files.getAttribute(folder, "unix:dev").equals(Files.getAttribute(Path.of("/"), "unix:dev"))
+                && CachedPages.reportsWriteErrors();
     }
 
     @Override

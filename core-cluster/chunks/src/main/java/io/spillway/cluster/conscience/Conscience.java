@@ -232,7 +232,8 @@ public final class Conscience {
 
     /** How many chunks a job should write at once, to keep this node's disks busy and share their syncs. Each takes a block of memory, or a few. */
     public int bulkWrites() {
-        int wanted = Math.max(8 * own().size(), own().stream().anyMatch(ChunkVolume::sharesSyncs) ? ChunkVolume.BULK_WRITES : 0);
+        int wanted = Math.max(8 * own().size(),
+                own().stream().anyMatch(ChunkVolume::sharesSyncs) ? ChunkVolume.BULK_WRITES : 0);
         long heap = Runtime.getRuntime().maxMemory();
         return Math.clamp(heap < 256 << 20 ? 0 : Math.min(wanted, heap >> 21), 16, 512);
     }

@@ -1,22 +1,23 @@
 package io.spillway.cluster.chunk;
 
-import java.nio.file.Path;
-import java.util.Collections;
 import java.nio.channels.FileChannel;
-import java.util.concurrent.Callable;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import java.util.concurrent.Executors;
-import org.junit.jupiter.api.io.TempDir;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.util.concurrent.ExecutorService;
 import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
 import io.spillway.cluster.chunk.ChunkVolume.Urgency;
 import io.spillway.cluster.chunk.FaultyDisk.Step;
-import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,5 @@
 package io.spillway.cluster.store;
 
-import io.spillway.cluster.chunk.ChunkVolume;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +21,7 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkPosition;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
+import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Metachunk;

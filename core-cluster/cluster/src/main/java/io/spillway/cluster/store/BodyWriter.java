@@ -1,8 +1,5 @@
 package io.spillway.cluster.store;
 
-import io.spillway.cluster.api.object.RequestContext.Principal;
-import io.spillway.cluster.chunk.ChunkVolume;
-import io.spillway.cluster.api.object.ObjectImports;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -21,12 +18,15 @@ import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
+import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
+import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.cluster.encryption.BodyKey;
@@ -108,7 +108,8 @@ final class BodyWriter {
                         (plain, length) -> checksums.update(plain, 0, length));
         RunningChecksums.Slices.Digest digest = order.key().isEmpty() ? checksums::update : (_, _, _) -> {};
         ByteBuffer buffer = node.writeBuffer();
-        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write, stored.length(), urgency(context))) {
+        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write, stored.length(),
+                urgency(context))) {
             long length = 0;
             while (fill(stored, buffer, metachunks.room())) {
                 length = order.sourceLength(metachunks.length() + buffer.remaining());
@@ -132,8 +133,10 @@ final class BodyWriter {
     }
 
     private static ChunkVolume.Urgency urgency(RequestContext context) {
-        return context.principal() instanceof Principal.AccountPrincipal writer && writer.accessKeyId().equals(ObjectImports.ACCESS_KEY)
-                ? ChunkVolume.Urgency.BULK : ChunkVolume.Urgency.CLIENT;
+        return context.principal() instanceof Principal.AccountPrincipal writer
+                && writer.accessKeyId().equals(ObjectImports.ACCESS_KEY)
+                        ? ChunkVolume.Urgency.BULK
+                        : ChunkVolume.Urgency.CLIENT;
     }
 
     /** Stores a range of an object that the store has. */

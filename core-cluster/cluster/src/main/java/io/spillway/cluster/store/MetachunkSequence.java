@@ -1,6 +1,5 @@
 package io.spillway.cluster.store;
 
-import io.spillway.cluster.chunk.ChunkVolume;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -16,6 +15,7 @@ import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkPosition;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.chunk.ChunkDigester;
+import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.Metachunk;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,8 @@ final class MetachunkSequence implements AutoCloseable {
     private int index;
     private long offset;
 
-    MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write, OptionalLong size, ChunkVolume.Urgency urgency) {
+    MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write, OptionalLong size,
+            ChunkVolume.Urgency urgency) {
         this.urgency = urgency;
         this.size = size.orElse(Long.MAX_VALUE);
         Provenance sized = size.isPresent() ? order.provenance().withSize(size.getAsLong()) : order.provenance();
@@ -67,7 +68,8 @@ final class MetachunkSequence implements AutoCloseable {
             metachunk = MetachunkWriter.open(node, order.policy().policy(),
                     bytes.remaining() < BlockChecksums.BLOCK_BYTES
                             ? bytes.remaining()
-                            : Math.min(metachunkBytes, size - offset), urgency);
+                            : Math.min(metachunkBytes, size - offset),
+                    urgency);
             current = metachunk;
         }
         metachunk.write(bytes, checksums);

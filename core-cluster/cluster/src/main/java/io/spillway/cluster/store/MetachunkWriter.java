@@ -83,7 +83,8 @@ final class MetachunkWriter implements AutoCloseable {
      *
      * @param length of the metachunk, at most
      */
-    static MetachunkWriter open(LocalNode node, StoragePolicy named, long length, ChunkVolume.Urgency urgency) throws ObjectStoreException {
+    static MetachunkWriter open(LocalNode node, StoragePolicy named, long length, ChunkVolume.Urgency urgency)
+            throws ObjectStoreException {
         StoragePolicy copies = named.asCopies(node.conscience().nodes());
         StoragePolicy policy = node.directory().levels().current().isAtLeast(FormatLevel.V24)
                 ? named.forLength(length, node.conscience().nodes())
@@ -119,7 +120,8 @@ final class MetachunkWriter implements AutoCloseable {
         this.wanted = wanted;
     }
 
-    private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided, ChunkVolume.Urgency urgency) throws ChunkException.TooManyReads {
+    private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided, ChunkVolume.Urgency urgency)
+            throws ChunkException.TooManyReads {
         if (security instanceof DataSecurity.Erasure(ErasureCode code)) {
             encoder = new StripeEncoder<>(code, node.settings().stripeBuffers(),
                     (fragment, cell) -> send(output -> output.index == fragment, cell));

@@ -153,7 +153,8 @@ public final class RecalledChunks implements LocalChunks {
         Metachunk known = find(entry, generation, metachunk);
         StoragePolicies.Chosen policy = node.storagePolicy(entry.name(), version.head().storagePolicy());
         ChunkOwner owner = new ChunkOwner(entry.account(), entry.name(), entry.ref(), generation.key(), write);
-        try (MetachunkWriter writer = MetachunkWriter.open(node, policy.policy(), known.length(), ChunkVolume.Urgency.BULK)) {
+        try (MetachunkWriter writer = MetachunkWriter.open(node, policy.policy(), known.length(),
+                ChunkVolume.Urgency.BULK)) {
             copy(bytes, writer, known.length());
             Metachunk stored = writer.seal(
                     new MetachunkWriter.Place(owner, new ChunkPosition(0, metachunk), policy.name(), known.offset(),

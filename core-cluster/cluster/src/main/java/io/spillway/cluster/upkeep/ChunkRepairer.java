@@ -58,10 +58,12 @@ final class ChunkRepairer {
         this.conscience = planner.conscience();
         this.job = job;
         int atOnce = conscience.bulkWrites();
-        threads = new ThreadPoolExecutor(atOnce, atOnce, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("repair-", 0).factory());
+        threads = new ThreadPoolExecutor(atOnce, atOnce, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().daemon().name("repair-", 0).factory());
         blocks = new BlockBuffers(atOnce, LONGEST);
         // Each pool stays within a sixteenth of the heap's size, but for the least.
-        stripes = new StripeBuffers(Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16 * STRIPE_CELLS, atOnce * STRIPE_CELLS), LONGEST);
+        stripes = new StripeBuffers(
+                Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16 * STRIPE_CELLS, atOnce * STRIPE_CELLS), LONGEST);
         threads.allowCoreThreadTimeOut(true);
     }
 

@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RepairPass implements Job.Visitor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairPass.class);
-    
 
     private final RepairPlanner planner;
     private final Conscience conscience;

@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -27,6 +28,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 public record Network(Route route, List<X509Certificate> authorities) {
     public static final Network DEFAULT = new Network(Route.SDK_DEFAULT, List.of());
+
+    private static volatile List<X509Certificate> everywhere = List.of();
 
     public Network {
         authorities = List.copyOf(authorities);
@@ -69,10 +72,32 @@ public record Network(Route route, List<X509Certificate> authorities) {
         return pem.toString();
     }
 
+    /** Adds authorities for all connections of this process that use the JVM's default or {@link #trustManagers}. Links between nodes use neither. */
+    public static void trustEverywhere(List<X509Certificate> authorities) {
+        everywhere = List.copyOf(authorities);
+        SSLContext.setDefault(DEFAULT.tls());
+    }
+
+    /** Whether a library's own default, the runtime's trust store, would miss an authority. */
+    public boolean addsAuthorities() {
+        return !authorities.isEmpty() || !everywhere.isEmpty();
+    }
+
+    public SSLContext tls() {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java runtime has TLS", e);
+        }
+    }
+
     /** Trust managers for the runtime's authorities and the additional ones. */
     public TrustManager[] trustManagers() {
         try {
             List<X509Certificate> all = new ArrayList<>(authorities);
+            all.addAll(everywhere);
             for (TrustManager manager : trusting(null)) {
                 if (manager instanceof X509TrustManager runtime) {
                     all.addAll(List.of(runtime.getAcceptedIssuers()));
@@ -102,6 +127,6 @@ public record Network(Route route, List<X509Certificate> authorities) {
 
     /** What an operator can do when {@link #isUntrusted} holds. */
     public static String untrustedRemedy() {
-        return "the service's certificate is not trusted; if a private CA issued it, add --ca FILE to target add";
+        return "the service's certificate is not trusted; if a private CA issued it, add --ca FILE to target add, or set network.ca-file";
     }
 }

@@ -1,0 +1,100 @@
+package io.spillway.appliance.node;
+
+import java.io.IOException;
+import java.net.Authenticator;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.spillway.appliance.configuration.Configuration;
+import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.network.Route;
+import io.spillway.cluster.api.access.InternalAddresses;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the environment's proxy and {@code network.ca-file} the JVM's defaults, which every client without a setting of its own follows. */
+public final class OutgoingConnections {
+    private OutgoingConnections() {}
+
+    /** Call it before any client is made. Without a proxy or a CA, it changes nothing. */
+    public static void configure(Configuration configuration) throws StartException {
+        if (configuration.authorities().isPresent()) {
+            Path file = configuration.authorities().get();
+            try {
+                // Without the zero bytes, UTF-16 is ASCII.
+                Network.trustEverywhere(
+                        Network.certificates(Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "")));
+            } catch (IOException e) {
+                throw new StartException(
+                        "network.ca-file: " + file + " cannot be read; check the path and its permissions", e);
+            } catch (IllegalArgumentException e) {
+                throw new StartException("network.ca-file: " + file + ": " + e.getMessage(), e);
+            }
+        }
+        List<Route.Proxied> proxies = Stream.of("https", "http")
+                .map(scheme -> Route.fromEnvironment(URI.create(scheme + "://any.invalid")))
+                .filter(Route.Proxied.class::isInstance).map(Route.Proxied.class::cast).toList();
+        if (!proxies.isEmpty()) {
+            ProxySelector.setDefault(new OutsideOnly());
+        }
+        if (proxies.stream().anyMatch(proxy -> proxy.login().isPresent())) {
+            // By default, the JDK refuses Basic authentication for CONNECT.
+            System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
+            Authenticator.setDefault(new ProxyLogins(proxies));
+        }
+    }
+
+    /** Private addresses stay direct: the address checks of webhooks must see them, and a Vault that NO_PROXY omits must stay reachable. */
+    private static final class OutsideOnly extends ProxySelector {
+        @Override
+        public List<Proxy> select(URI service) {
+            return List.of(service.getHost() != null && Route.fromEnvironment(service) instanceof Route.Proxied proxy
+                    && !isInside(service.getHost())
+                            ? new Proxy(Proxy.Type.HTTP, new InetSocketAddress(proxy.host(), proxy.port()))
+                            : Proxy.NO_PROXY);
+        }
+
+        private static boolean isInside(String host) {
+            try {
+                return Stream.of(InetAddress.getAllByName(host)).anyMatch(InternalAddresses::contains);
+            } catch (UnknownHostException _) {
+                // Behind a proxy, often only the proxy resolves public names.
+                return false;
+            }
+        }
+
+        @Override
+        public void connectFailed(URI service, SocketAddress proxy, IOException failure) {
+            // There is no other proxy to try, and the caller gets the failure.
+        }
+    }
+
+    private static final class ProxyLogins extends Authenticator {
+        private final List<Route.Proxied> proxies;
+
+        ProxyLogins(List<Route.Proxied> proxies) {
+            this.proxies = proxies;
+        }
+
+        @Override
+        protected @Nullable PasswordAuthentication getPasswordAuthentication() {
+            return proxies.stream()
+                    .filter(proxy -> getRequestorType() == RequestorType.PROXY
+                            && proxy.host().equalsIgnoreCase(getRequestingHost())
+                            && proxy.port() == getRequestingPort())
+                    .flatMap(proxy -> proxy.login().stream()).findFirst()
+                    .map(login -> new PasswordAuthentication(login.user(), login.password().toCharArray()))
+                    .orElse(null);
+        }
+    }
+}
