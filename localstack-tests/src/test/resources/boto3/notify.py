@@ -2,6 +2,7 @@
 import sys
 
 import boto3
+import urllib3
 from botocore.exceptions import ClientError
 
 endpoint, webhook = sys.argv[1:]
@@ -27,4 +28,7 @@ s3.put_object(Bucket="events", Key="beach.png", Body=b"1")
 s3.put_object(Bucket="events", Key="beach.jpg", Body=b"12345")
 s3.copy_object(Bucket="events", Key="copy.jpg", CopySource="events/beach.jpg")
 s3.delete_object(Bucket="events", Key="beach.jpg")
+form = s3.generate_presigned_post("events", "form.jpg")
+fields = {**form["fields"], "file": ("form.jpg", b"1")}
+assert urllib3.PoolManager().request("POST", form["url"], fields=fields).status == 204
 print("done")

@@ -14,10 +14,10 @@ from botocore.config import Config
 from botocore.exceptions import ClientError
 
 
-def client(name):
+def client(name, service="s3"):
     text = Path(sys.argv[2], name).read_text()
     key = dict(re.findall(r"(aws_\w+) = (\S+)", text))
-    return boto3.client("s3", "us-east-1", endpoint_url=sys.argv[1], **key)
+    return boto3.client(service, "us-east-1", endpoint_url=sys.argv[1], **key)
 
 
 owner, guest, reader = map(client, ("owner", "guest", "reader"))
@@ -218,6 +218,68 @@ class Permissions(unittest.TestCase):
             self.reads(guest)
         with self.fails("InvalidBucketAclWithObjectOwnership"):
             self.ownership("BucketOwnerEnforced")
+
+    def test_owner_and_initiator(self):
+        self.policy("PutObject")
+        for ownership, acl, expected in (
+            ("BucketOwnerEnforced", "private", "owner"),
+            ("BucketOwnerPreferred", "private", "guest"),
+            ("BucketOwnerPreferred", "bucket-owner-full-control", "owner"),
+            ("ObjectWriter", "bucket-owner-full-control", "guest"),
+        ):
+            self.ownership(ownership)
+            upload = {**self.new, "UploadId": guest.create_multipart_upload(**self.new, ACL=acl)["UploadId"]}
+            for shown in *owner.list_multipart_uploads(**self.b)["Uploads"], guest.list_parts(**upload):
+                self.assertEqual((shown["Initiator"]["ID"], shown["Owner"]["ID"]), ("guest", expected))
+            guest.abort_multipart_upload(**upload)
+
+    def test_write_grant_and_foreign_uploads(self):
+        self.ownership("ObjectWriter")
+        owner.put_bucket_acl(**self.b, GrantWrite="id=guest")
+        upload = {**self.new, "UploadId": owner.create_multipart_upload(**self.new)["UploadId"]}
+        for call in guest.list_parts, guest.abort_multipart_upload:
+            with self.fails():
+                call(**upload)
+
+    def test_grant_to_the_bucket_owner(self):
+        self.ownership("ObjectWriter")
+        self.policy("PutObject", StringEquals={"s3:x-amz-grant-full-control": "id=owner"})
+        guest.put_object(**self.k, Body=b"data", GrantFullControl="id=owner")
+        self.reads(owner)
+        with self.fails():
+            guest.put_object(**self.k, GrantFullControl="id=owner", GrantRead="id=default")
+
+    def test_inventory_fields(self):
+        def put(*fields):
+            inventory = {
+                "Id": "i",
+                "IsEnabled": False,
+                "Destination": {"S3BucketDestination": {"Bucket": "arn:aws:s3:::" + self.name, "Format": "CSV"}},
+                "IncludedObjectVersions": "All",
+                "OptionalFields": fields,
+                "Schedule": {"Frequency": "Daily"},
+            }
+            guest.put_bucket_inventory_configuration(**self.b, Id="i", InventoryConfiguration=inventory)
+
+        for operator in "ForAllValues:StringEquals", "ForAnyValue:StringEquals":
+            self.policy("PutInventoryConfiguration", **{operator: {"s3:InventoryAccessibleOptionalFields": "Size"}})
+            put("Size")
+            with self.fails():
+                put("ETag")
+
+    def test_location_constraint(self):
+        iam = client("owner", "iam")
+        iam.create_user(UserName="builder")
+        condition = {"StringEquals": {"s3:LocationConstraint": "us-east-1"}}
+        statement = {"Effect": "Allow", "Action": "s3:CreateBucket", "Resource": "*", "Condition": condition}
+        text = json.dumps({"Version": "2012-10-17", "Statement": [statement]})
+        iam.put_user_policy(UserName="builder", PolicyName="p", PolicyDocument=text)
+        key = iam.create_access_key(UserName="builder")["AccessKey"]
+        session = boto3.Session(key["AccessKeyId"], key["SecretAccessKey"])
+        builder = session.client("s3", "us-east-1", endpoint_url=sys.argv[1])
+        with self.fails():
+            builder.create_bucket(Bucket="located")
+        builder.create_bucket(Bucket="located", CreateBucketConfiguration={"LocationConstraint": "us-east-1"})
 
     def test_presigned_urls_do_no_more(self):
         http = urllib3.PoolManager()

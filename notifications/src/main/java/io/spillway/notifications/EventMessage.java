@@ -84,7 +84,7 @@ final class EventMessage {
                 URLEncoder.encode(slot.key().value(), StandardCharsets.UTF_8).replace("%2F", "/"));
         boolean gone = switch (event) {
             case DELETE, MARKER, EXPIRED, EXPIRED_MARKER -> true;
-            case PUT, COPY, COMPLETE, TAGS, UNTAGGED, BACK, MOVED -> false;
+            case PUT, POST, RESTORING, RESTORED, COPY, COMPLETE, TAGS, UNTAGGED, BACK, MOVED -> false;
         };
         if (!gone) {
             json.writeNumberField("size", slot.size());

@@ -34,6 +34,7 @@ import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class FormatLevelsOfSitesTest extends TwoSites {
     private static ContainerRef ref(SiteOnDisk site) {
@@ -195,6 +196,21 @@ class FormatLevelsOfSitesTest extends TwoSites {
         assertThat(holds(b, SiteOnDisk.ENCRYPTED + 100)).isFalse();
         b.node().directory().propose(new NamespaceCommand.RaiseLevel(25)).applied();
         SiteOnDisk.awaitEqual(a, b, BUCKET);
+    }
+
+    @Test
+    void aPolicyWithANewConditionKeyNeedsLevel25() throws Exception {
+        pairWithLevel23();
+        b.node().directory().propose(new NamespaceCommand.RaiseLevel(24)).applied();
+        String policy = """
+                {"Statement": {"Effect": "Deny", "Principal": "*", "Action": "s3:*", "Resource": "*", "Condition": {"Null": {"aws:TagKeys": "false"}}}}""";
+        assertThatThrownBy(() -> b.node().directory().documents().setDocument(ref(b), "policy", Optional.of(policy)))
+                .hasMessageContaining("level 25");
+        assertThatThrownBy(() -> b.identities().write(SiteOnDisk.ACCOUNT, "", Map.of("p", policy)))
+                .hasMessageContaining("level 25");
+        a.node().directory().documents().setDocument(ref(a), "policy", Optional.of(policy));
+        SiteOnDisk.await("the reason",
+                () -> a.pair().status().toString().contains("level 25, and the other site has level 24"));
     }
 
     @Test

@@ -60,6 +60,7 @@ import io.spillway.cluster.store.LocalReplicas;
 import io.spillway.cluster.store.OpenReads;
 import io.spillway.cluster.store.ReadNotes;
 import io.spillway.cluster.store.RecalledChunks;
+import io.spillway.cluster.store.RestoreEvents;
 import io.spillway.cluster.store.ScannerKeys;
 import io.spillway.cluster.store.StoreSettings;
 import io.spillway.cluster.store.VersionRewrites;
@@ -106,6 +107,7 @@ public final class ClusterNode implements AutoCloseable {
     private final Conscience conscience;
     private final DirectoryEngine directory;
     private final ReadNotes notes;
+    private final RestoreEvents restoreEvents;
     private final ClientUse clients;
     private final ClusterObjectStore store;
     private final Function<RemoteChunks, ObjectReader> readers;
@@ -220,6 +222,8 @@ public final class ClusterNode implements AutoCloseable {
         var encryption = new ObjectEncryption(directory, around.encryption());
         Authoriser quotas = new QuotaCheck(clients, directory, collector::stillRead);
         store = new ClusterObjectStore(local, quotas, notes, encryption);
+        restoreEvents = new RestoreEvents(local, directory.texts());
+        store.announceBy(restoreEvents);
         readers = remote -> new ClusterObjectStore(local.reading(remote), around.authoriser(), notes, encryption)
                 .storedBytes();
         rewrites = new VersionRewrites(local, quotas, encryption);
@@ -288,6 +292,10 @@ public final class ClusterNode implements AutoCloseable {
         return PeriodicTask.diskBound(name, interval, work.onlyIf(directory::leadsAny));
     }
 
+    public RestoreEvents restoreEvents() {
+        return restoreEvents;
+    }
+
     public ReadNotes readNotes() {
         return notes;
     }
@@ -295,6 +303,13 @@ public final class ClusterNode implements AutoCloseable {
     /** The tasks may overlap: only the sweep walks the volumes, and it must not delay the rest. */
     private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage) {
         return List.of(PeriodicTask.diskBound("note reads", NOTES_EVERY, () -> notes.flush(directory)),
+                PeriodicTask.diskBound("announce restores", NOTES_EVERY, () -> {
+                    if (directory.leads()) {
+                        restoreEvents.announce();
+                    } else {
+                        restoreEvents.count();
+                    }
+                }),
                 onLeader("index chunks", INDEX_EVERY, repair::indexBuckets),
                 onGroupLeaders("collect garbage", COLLECT_EVERY, collector::run),
                 PeriodicTask.diskBound("replace damaged copies", DOUBTS_EVERY, verification::lookAtDoubts),

@@ -57,7 +57,9 @@ final class EventSelector implements ChangeFollower.Receiver<FunctionEvent> {
     /** A change causes one event, however many triggers match it. */
     @Override
     public Optional<FunctionEvent> select(Change change) throws ObjectStoreException {
-        Optional<ObjectEvent> kind = change.event();
+        Optional<ObjectEvent> kind = change.event()
+                // Restores are recorded only where a notification rule asks for them.
+                .filter(event -> event != ObjectEvent.RESTORING && event != ObjectEvent.RESTORED);
         String origin = change.origin().by();
         if (kind.isEmpty() || change.slot().isEmpty() || origin.startsWith(ownWrites)) {
             return Optional.empty();

@@ -39,7 +39,21 @@ final class ActionAuthoriser {
     }
 
     void describe(Entity resource) {
-        resource.tags().forEach((name, value) -> set("iam:ResourceTag/" + name, value));
+        resource.tags().forEach((name, value) -> {
+            set("iam:ResourceTag/" + name, value);
+            set("aws:ResourceTag/" + name, value);
+        });
+    }
+
+    /** Only actions that apply tags have these keys, or a caller could meet a condition with a parameter that is ignored. */
+    void describeTags(ActionParameters parameters) throws IamException {
+        if (action.matches("iam:(Tag.*|Create(User|Role|Policy))")) {
+            Map<String, String> tags = parameters.tags(Map.of());
+            tags.forEach((name, value) -> set("aws:RequestTag/" + name, value));
+            keys.put("aws:tagkeys", List.copyOf(tags.keySet()));
+        } else if (action.startsWith("iam:Untag")) {
+            keys.put("aws:tagkeys", parameters.list("TagKeys", "", ".{1,128}"));
+        }
     }
 
     /** Requires the permission for an IAM action. A limited key is refused, since it could create credentials without its limits. */

@@ -54,6 +54,7 @@ final class ActionCall {
     }
 
     void authorise(String resource) throws IamException {
+        authoriser.describeTags(parameters);
         authoriser.requirePermission(caller, resource);
         authorised = true;
     }

@@ -113,6 +113,24 @@ class IamServiceTest implements IamService.Observer {
     }
 
     @Test
+    void conditionsSeeTheTagsOfRequestAndResource() throws Exception {
+        call(OWNER, "PutUserPolicy", Map.of("UserName", "backup", "PolicyName", "p", "PolicyDocument",
+                """
+                        {"Version": "2012-10-17", "Statement": [
+                        {"Effect": "Allow", "Action": "iam:TagRole", "Resource": "*", "Condition": {"StringEquals": {"aws:RequestTag/team": "a"}}},
+                        {"Effect": "Allow", "Action": "iam:UntagRole", "Resource": "*",
+                         "Condition": {"StringEquals": {"aws:ResourceTag/team": "a"}, "ForAllValues:StringEquals": {"aws:TagKeys": "team"}}}]}"""));
+        Map<String, String> untag = Map.of("RoleName", "reader", "TagKeys.member.1", "team");
+        assertRefused(IamException.Code.ACCESS_DENIED, user, "UntagRole", untag);
+        assertRefused(IamException.Code.ACCESS_DENIED, user, "TagRole",
+                Map.of("RoleName", "reader", "Tags.member.1.Key", "team", "Tags.member.1.Value", "b"));
+        call(user, "TagRole", Map.of("RoleName", "reader", "Tags.member.1.Key", "team", "Tags.member.1.Value", "a"));
+        assertRefused(IamException.Code.ACCESS_DENIED, user, "UntagRole",
+                Map.of("RoleName", "reader", "TagKeys.member.1", "other"));
+        call(user, "UntagRole", untag);
+    }
+
+    @Test
     void aSessionEndsAtItsLastSecond() throws Exception {
         IamApi.Signer session = assumeRole();
         now = now.plusSeconds(899);

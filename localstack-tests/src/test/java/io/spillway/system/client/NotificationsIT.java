@@ -54,8 +54,9 @@ class NotificationsIT {
 
             assertThat(boto3(appliance).output()).isEqualToIgnoringNewLines("refused InvalidArgument\ndone");
 
-            List<String> names = List.of("ObjectCreated:Put", "ObjectCreated:Copy", "ObjectRemoved:Delete");
-            List<String> told = List.of(next(events), next(events), next(events));
+            List<String> names = List.of("ObjectCreated:Put", "ObjectCreated:Copy", "ObjectRemoved:Delete",
+                    "ObjectCreated:Post");
+            List<String> told = List.of(next(events), next(events), next(events), next(events));
             for (String name : names) {
                 assertThat(told).filteredOn(event -> event.contains("\"eventName\":\"" + name + "\"")).hasSize(1);
             }

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import io.spillway.system.command.CommandProcess;
@@ -90,6 +91,26 @@ class ServerSideEncryptionIT {
         site.complete("range", upload,
                 CompletedPart.builder().partNumber(1).eTag(part.copyPartResult().eTag()).build());
         assertThat(site.get("range", PLAIN)).isEqualTo(Arrays.copyOfRange(Site.text(53), 3, 53));
+    }
+
+    @Test
+    void aPartCopyNeedsTheKeysOfItsSourceAndOfItsUpload() {
+        Map<String, String> other = Site.customer("b");
+        String upload = site.begin("rekeyed", other);
+        BiFunction<Map<String, String>, Map<String, String>, String> part = (from, to) -> site.s3
+                .uploadPartCopy(copy -> copy.sourceBucket(BUCKET).sourceKey("customer100").destinationBucket(BUCKET)
+                        .destinationKey("rekeyed").uploadId(upload).partNumber(1)
+                        .overrideConfiguration(copying(from, to)))
+                .copyPartResult().eTag();
+        for (var keys : List.of(List.of(PLAIN, other), List.of(CUSTOMER, PLAIN), List.of(CUSTOMER, CUSTOMER),
+                List.of(other, other))) {
+            refused(400, "InvalidRequest", () -> {
+                String _ = part.apply(keys.getFirst(), keys.getLast());
+            });
+        }
+        site.complete("rekeyed", upload,
+                CompletedPart.builder().partNumber(1).eTag(part.apply(CUSTOMER, other)).build());
+        site.assertText("rekeyed", 100, other);
     }
 
     private static AwsRequestOverrideConfiguration copying(Map<String, String> from, Map<String, String> to) {

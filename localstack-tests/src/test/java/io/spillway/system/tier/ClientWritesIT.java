@@ -55,9 +55,12 @@ class ClientWritesIT extends TierScenario {
         // As rclone moves a tiered object, and as it sets the class of one.
         copy("put", "copy", head("put").storageClassAsString());
         copy("parts", "parts", "STANDARD");
+        client.copyObject(request -> request.sourceBucket(BUCKET).sourceKey("changed").destinationBucket(BUCKET)
+                .destinationKey("changed").storageClass("STANDARD").metadataDirective("REPLACE")
+                .contentType("text/plain"));
 
         awaitClass("cold", "copy");
-        awaitClass(null, "parts", "plain");
+        awaitClass(null, "parts", "plain", "changed");
         for (String key : List.of("put", "changed", "parts", "copy")) {
             assertThat(get(key)).isEqualTo(body);
         }

@@ -1,6 +1,7 @@
 package io.spillway.policy.access;
 
 import java.util.List;
+import java.util.Optional;
 /** A policy in IAM's language. Immutable. */
 public record AccessPolicy(List<Statement> statements) {
     /** S3's limit for a bucket policy, in UTF-8. */
@@ -18,6 +19,11 @@ public record AccessPolicy(List<Statement> statements) {
     /** @param name how explanations call the policy */
     public static AccessPolicy parse(String name, String json, Kind kind) throws MalformedPolicyException {
         return new AccessPolicy(new AccessPolicyParser(name, kind, PolicyJson.read(json)).statements());
+    }
+
+    /** Finds a condition key that needs format level 25 in a policy, or in a document that contains policies. */
+    public static Optional<String> keyOfLevel25(String text) {
+        return Vocabulary.keyOfLevel25(text);
     }
 
     /** The statements that apply, whether they allow or deny. A query that takes too much work gets a Deny. */

@@ -3,6 +3,7 @@ package io.spillway.policy.access;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,13 +48,29 @@ final class Vocabulary {
             x-amz-object-ownership x-amz-server-side-encryption x-amz-server-side-encryption-aws-kms-key-id
             x-amz-server-side-encryption-customer-algorithm x-amz-storage-class x-amz-website-redirect-location
             TlsVersion AccessGrantsInstanceArn AccessPointNetworkOrigin DataAccessPointAccount DataAccessPointArn""";
-    private static final Set<String> KEYS = Stream.concat(words("aws:", GLOBAL_KEYS), words("s3:", S3_KEYS))
+    /** Earlier releases cannot parse a policy with these. Those from BucketTag on belong to features that Spillway lacks. */
+    private static final String KEYS_OF_LEVEL_25 = """
+            aws:RequestTag/ aws:ResourceTag/ aws:TagKeys s3:InventoryAccessibleOptionalFields s3:LocationConstraint
+            s3:x-amz-bucket-namespace s3:x-amz-object-annotation-directive
+            s3:BucketTag/ s3:AccessGrantScope s3:AccessGrantsLocationScope s3:AccessPointTag/ s3:annotation-prefix
+            s3:deliverySourceArn s3:destinationRegion s3:ExistingJobOperation s3:ExistingJobPriority
+            s3:isReplicationPauseRequest s3:JobSuspendedCause s3:logType s3:max-annotation-results
+            s3:object-lock-event-hold s3:object-lock-event-hold-duration-days s3:RequestJobOperation
+            s3:RequestJobPriority s3:resourceArnBeingAuthorized s3:x-amz-object-if-match
+            aws:CalledViaAWSMCP aws:ChatbotSourceArn aws:IsMcpServiceAction aws:SignInSessionArn aws:ViaAWSMCPService""";
+    private static final Set<String> KEYS = Stream
+            .of(words("aws:", GLOBAL_KEYS), words("s3:", S3_KEYS), words("", KEYS_OF_LEVEL_25))
+            .flatMap(words -> words)
             .collect(Collectors.toUnmodifiableSet());
 
     private Vocabulary() {}
 
     private static Stream<String> words(String prefix, String text) {
         return Arrays.stream(text.toLowerCase(Locale.ROOT).split("\\s+")).map(prefix::concat);
+    }
+
+    static Optional<String> keyOfLevel25(String text) {
+        return words("", KEYS_OF_LEVEL_25).filter(text.toLowerCase(Locale.ROOT)::contains).findFirst();
     }
 
     static boolean isS3Action(Template action) {

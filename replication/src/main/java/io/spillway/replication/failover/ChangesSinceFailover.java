@@ -72,7 +72,9 @@ final class ChangesSinceFailover {
         return switch (change.kind()) {
             case PUT, MARKER, DELETE, MISSED ->
                 !change.origin().by().equals(Origin.APPLIANCE.by()) && !change.origin().by().equals(EncryptionJob.NAME);
-            case ACL, ATTRIBUTES, TAGS, UNTAGGED, LOCK, TIERED, RELEASED, RECALLED, STORED, SETTINGS -> false;
+            case ACL, ATTRIBUTES, TAGS, UNTAGGED, LOCK, TIERED, RELEASED, RECALLED, RESTORING, RESTORED, STORED,
+                    SETTINGS ->
+                false;
         };
     }
 

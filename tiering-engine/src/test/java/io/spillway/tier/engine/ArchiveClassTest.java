@@ -4,8 +4,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.change.ChangeLog;
+import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -14,6 +17,7 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.directory.FileCommand;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.encryption.EncryptionKeys;
@@ -94,6 +98,31 @@ class ArchiveClassTest extends EngineScenario {
             pass(Duration.ofSeconds(5));
         }
         return cloud.polls() - before;
+    }
+
+    @Test
+    void aRestoreRaisesEventsForTheObjectsThatWereAskedFor() throws Exception {
+        archived();
+        var directory = node.cluster().directory();
+        directory.propose(new FileCommand.SetNotifications(node.bucket().ref(), List.of(new NotificationRule("r",
+                NotificationRule.Kind.QUEUE, "arn:spillway:sqs:::hook", "hook", List.of("s3:ObjectRestore:*"), "small",
+                "")))).applied();
+        directory.changeLog().follow("test", node.bucket().ref());
+        restore("small-1", 1);
+        restore("k", 1);
+        assertThat(events()).containsExactly("ObjectRestore:Post small-1");
+
+        pass(TAKES.plusHours(1));
+        assertThat(events()).containsExactly("ObjectRestore:Post small-1", "ObjectRestore:Completed small-1");
+        assertThat(events()).hasSize(2);
+    }
+
+    private List<String> events() throws Exception {
+        node.cluster().restoreEvents().announce();
+        var feed = (ChangeLog.Feed.Changes<ChangeLog.Change>) node.cluster().directory().changeLog().read("test",
+                node.bucket().ref(), 10);
+        return feed.changes().stream().flatMap(change -> change.event().stream()
+                .map(event -> event.title() + " " + change.slot().orElseThrow().key())).toList();
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.List;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -134,6 +135,16 @@ class BadRequestsTest {
             return new RawRequest("POST", "/bucket?delete=").header("content-md5", md5).body(bytes);
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void aHeaderThatS3DoesNotDefineIsIgnored() throws IOException {
+        assertThat(
+                RawConnection.exchange(gateway, new RawRequest("GET", "/bucket").header("x-amz-cf-id", "1")).status())
+                .isEqualTo(200);
+        for (String defined : List.of("x-amz-if-match-size", "x-amz-mfa", "x-amz-tagging", "x-spillway-other")) {
+            assertError(new RawRequest("DELETE", "/bucket/traced").header(defined, "1"), 501, "NotImplemented");
         }
     }
 

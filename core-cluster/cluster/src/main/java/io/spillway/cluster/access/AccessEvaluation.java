@@ -12,6 +12,7 @@ import io.spillway.cluster.api.access.Acl.Permission;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.Authoriser;
@@ -34,6 +35,7 @@ public final class AccessEvaluation {
     /** The owner keeps these, so that no policy locks it out for good. */
     private static final Set<String> POLICY_REPAIR = Set.of("s3:GetBucketPolicy", "s3:PutBucketPolicy",
             "s3:DeleteBucketPolicy");
+    private static final Set<String> OF_INITIATOR = Set.of("s3:AbortMultipartUpload", "s3:ListMultipartUploadParts");
 
     private final AccountPrincipal caller;
     private final Resource resource;
@@ -43,6 +45,7 @@ public final class AccessEvaluation {
     private final ConditionKeys keys = new ConditionKeys();
     private final Authoriser.Stored stored;
     private final Action action;
+    private final Optional<Initiator> initiator;
 
     public enum Effect {
         ALLOW, EXPLICIT_DENY, IMPLICIT_DENY
@@ -63,6 +66,9 @@ public final class AccessEvaluation {
         this.stored = stored;
         this.bucket = stored.bucket();
         this.object = stored.object();
+        this.initiator = action == Action.ABORT_UPLOAD || action == Action.LIST_UPLOADS
+                ? stored.initiator()
+                : Optional.empty();
         this.arns = switch (caller.identity()) {
             case Identity.Anonymous _ -> List.of();
             case Identity.Account _ -> List.of(AccessQuery.root(caller.account().value()));
@@ -145,6 +151,9 @@ public final class AccessEvaluation {
         if (session.filter(List::isEmpty).isPresent()) {
             return new Decision(Effect.IMPLICIT_DENY, "no session policy allows it");
         }
+        if (OF_INITIATOR.contains(permission) && initiator.filter(found -> found.includes(caller)).isPresent()) {
+            return new Decision(Effect.ALLOW, "the caller began the upload");
+        }
         return allowance(query, own, ofBucket.orElse(List.of()));
     }
 
@@ -222,8 +231,10 @@ public final class AccessEvaluation {
         return switch (permission) {
             case "s3:ListBucket", "s3:ListBucketVersions", "s3:ListBucketMultipartUploads" ->
                 Optional.of(Permission.READ);
-            case "s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload", "s3:ListMultipartUploadParts" ->
-                Optional.of(Permission.WRITE);
+            case "s3:PutObject", "s3:DeleteObject" -> Optional.of(Permission.WRITE);
+            // An upload from before format level 25 may be this writer's own.
+            case "s3:AbortMultipartUpload", "s3:ListMultipartUploadParts" ->
+                Optional.of(Permission.WRITE).filter(_ -> initiator.isEmpty());
             // A writer chooses the ACL and tags of its new object.
             case "s3:PutObjectAcl", "s3:PutObjectTagging" -> Optional.of(Permission.WRITE)
                     .filter(_ -> action == Action.WRITE_OBJECT || action == Action.BEGIN_UPLOAD);

@@ -9,6 +9,7 @@ import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser;
@@ -86,10 +87,18 @@ public final class StoredAccess implements Authoriser.Stored {
 
     @Override
     public Optional<String> uploadKeys() throws ObjectStoreException {
+        return uploadAttributes().flatMap(attributes -> attributes.system(UPLOAD_KEYS));
+    }
+
+    @Override
+    public Optional<Initiator> initiator() throws ObjectStoreException {
+        return uploadAttributes().flatMap(Initiator::of);
+    }
+
+    private Optional<ObjectAttributes> uploadAttributes() throws ObjectStoreException {
         return upload.isEmpty()
                 ? Optional.empty()
-                : rows.upload(container.ref(), upload.get().id())
-                        .flatMap(entry -> entry.head().attributes().system(UPLOAD_KEYS));
+                : rows.upload(container.ref(), upload.get().id()).map(entry -> entry.head().attributes());
     }
 
     /** Gives a new object its owner and ACL. A copy never inherits them. */

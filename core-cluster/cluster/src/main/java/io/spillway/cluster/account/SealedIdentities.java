@@ -26,6 +26,7 @@ import io.spillway.cluster.directory.engine.RegistryDirectory;
 import io.spillway.cluster.directory.namespace.IdentityRows;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.keys.MasterKey;
+import io.spillway.policy.access.AccessPolicy;
 
 /**
  * The IAM documents of each account, sealed in the directory, which does not interpret them. Any node may write: a change names the
@@ -116,6 +117,17 @@ public final class SealedIdentities implements SecretStore {
      */
     public boolean write(AccountName account, String revision, Map<String, String> documents)
             throws ObjectStoreException {
+        Optional<String> newKey = documents.values().stream().flatMap(text -> AccessPolicy.keyOfLevel25(text).stream())
+                .findFirst();
+        if (newKey.isPresent()) {
+            directory.levels().require(FormatLevel.V25, "the condition key " + newKey.get());
+        }
+        return store(account, revision, documents);
+    }
+
+    /** At any format level, because a secondary must not miss a revocation. */
+    private boolean store(AccountName account, String revision, Map<String, String> documents)
+            throws ObjectStoreException {
         String expected = revision;
         for (Map<String, String> batch : seal(account, documents)) {
             String next = directory.newOperation().value();
@@ -192,7 +204,7 @@ public final class SealedIdentities implements SecretStore {
         }
         String revision = revision(account).orElse("");
         try {
-            return !revision.equals(DAMAGED) && write(account, revision, wanted)
+            return !revision.equals(DAMAGED) && store(account, revision, wanted)
                     && intactDocuments(account).isPresent();
         } catch (ObjectStoreException e) {
             throw new IOException("the IAM entities of account " + account + " cannot be repaired: " + e.getMessage(),
@@ -210,7 +222,7 @@ public final class SealedIdentities implements SecretStore {
                 awaitCurrent();
                 String revision = directory.texts().find(IdentityRows.REVISIONS + account)
                         .orElse(IdentityRows.NEW_ACCOUNT);
-                if (write(account, revision, changes.apply(documents(account)))) {
+                if (store(account, revision, changes.apply(documents(account)))) {
                     return;
                 }
             }

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -150,7 +151,9 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
         pieces.forEach(piece -> sizes.merge(piece.part(), piece.length(), Long::sum));
         envelope.ifPresent(found -> sizes.replaceAll((_, stored) -> found.format().plainLength(stored)));
         var head = new ObjectHead(key, sizes.values().stream().mapToLong(Long::longValue).sum(), "",
-                Envelope.replace(upload.map(begun -> begun.attributes()).orElse(ObjectAttributes.NONE), envelope),
+                Envelope.replace(
+                        upload.map(begun -> Initiator.without(begun.attributes())).orElse(ObjectAttributes.NONE),
+                        envelope),
                 upload.map(begun -> begun.tags()).orElse(Tags.NONE), List.of(),
                 samples.isEmpty()
                         ? node.settings().policies().standard(node.conscience().nodes())

@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.spillway.cluster.access.AccessEvaluation;
 import io.spillway.cluster.api.access.AccessRequest;
+import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
@@ -51,9 +52,17 @@ public final class AccountAuthoriser implements Authoriser {
             }
             return isOwner;
         }
-        List<String> needed = permissions(request, action, stored);
+        List<String> needed = permissions(request, action, stored).stream()
+                .filter(permission -> !permission.equals("s3:PutObjectAcl") || !handsOver(request, resource)).toList();
         AccessEvaluation evaluation = new AccessEvaluation(caller, request.keys(), action, resource, stored);
         return !needed.isEmpty() && needed.stream().allMatch(permission -> evaluation.decideCall(permission).allowed());
+    }
+
+    /** A write whose grants name only the bucket's owner equals a canned ACL that needs no s3:PutObjectAcl. */
+    private static boolean handsOver(AccessRequest request, Resource resource) {
+        return request.permissions().contains("s3:PutObject")
+                && request.acl().orElse(null) instanceof Acl.Explicit(var grants)
+                && grants.stream().allMatch(grant -> grant.grantee().equals(resource.owner().value()));
     }
 
     private static List<String> permissions(AccessRequest request, Action action, Stored stored) {

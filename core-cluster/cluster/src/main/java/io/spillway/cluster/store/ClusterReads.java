@@ -48,6 +48,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
     private final TieredReads tiered;
     private final ObjectEncryption encryption;
     private volatile ObjectFilters filters = ObjectFilters.NONE;
+    private volatile Optional<RestoreEvents> restoreEvents = Optional.empty();
 
     ClusterReads(LocalNode node, Authoriser authoriser, ReadNotes readNotes, ObjectEncryption encryption) {
         super(node, authoriser);
@@ -62,6 +63,10 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
 
     public void cacheIn(ReadCache cache) {
         tiered.cacheIn(cache);
+    }
+
+    public void announceBy(RestoreEvents events) {
+        restoreEvents = Optional.of(events);
     }
 
     public void filterBy(ObjectFilters installed) {
@@ -168,7 +173,11 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         if (copy.isEmpty() || !(stat.isArchived() || node.remote().needsRestore(copy.get()))) {
             throw new ObjectStoreException.NotArchived(ref, stat.storageClass());
         }
-        return node.remote().restore(copy.get(), days, speed);
+        Optional<Restoration> before = node.remote().restore(copy.get(), days, speed);
+        if (restoreEvents.isPresent()) {
+            restoreEvents.get().requested(context, container, version);
+        }
+        return before;
     }
 
     /** Where bytes are that are not here. Any metachunk tells, since an object is in one remote object. */

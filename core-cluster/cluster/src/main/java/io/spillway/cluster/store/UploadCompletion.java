@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -132,8 +133,8 @@ final class UploadCompletion {
                 .flatMap(algorithm -> PartChecksums.of(algorithm, upload.kind(), parts)).stream().toList();
         ObjectAttributes attributes = checksums.isEmpty()
                 || !node.directory().levels().current().isAtLeast(FormatLevel.V24)
-                        ? upload.attributes()
-                        : StoredPartChecksums.add(upload.attributes(),
+                        ? Initiator.without(upload.attributes())
+                        : StoredPartChecksums.add(Initiator.without(upload.attributes()),
                                 parts.stream().flatMap(part -> part.checksums().stream()).toList());
         return new ObjectHead(upload.key(), parts.stream().mapToLong(PartStat::size).sum(), PartChecksums.etag(parts),
                 attributes, upload.tags(), checksums, upload.storagePolicy(),

@@ -9,8 +9,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 
+import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum;
@@ -88,6 +90,10 @@ final class Uploads implements MultipartUploads {
         ObjectAttributes attributes = Envelope.replace(
                 access.stored(container).ofNewUpload(context, request.attributes()),
                 encryption.newKey(container, context.encryption()).map(BodyKey::envelope));
+        if (context.principal() instanceof RequestContext.Principal.AccountPrincipal caller
+                && node.directory().levels().current().isAtLeast(FormatLevel.V25)) {
+            attributes = attributes.withSystem(Initiator.NAME, Optional.of(Initiator.of(caller).encode()));
+        }
         UploadHead head = new UploadHead(request.key(), attributes, request.tags(),
                 checksum(request, kind), kind, policy.name(), request.condition(), request.lock());
         node.proposals().apply(context, new ObjectCommand.BeginUpload(container.ref(), id, head),
@@ -176,11 +182,12 @@ final class Uploads implements MultipartUploads {
         UploadHead head = open(container, ref).head();
         List<PartStat> parts = rows.parts(container.ref(), ref.id(), after, limit + 1);
         if (parts.size() <= limit) {
-            return new PartListing(parts, OptionalInt.empty(), head.checksum(), head.kind());
+            return new PartListing(parts, OptionalInt.empty(), head.checksum(), head.kind(),
+                    Parties.of(head.attributes()));
         }
         List<PartStat> page = parts.subList(0, limit);
         return new PartListing(page, OptionalInt.of(page.isEmpty() ? after : page.getLast().number()),
-                head.checksum(), head.kind());
+                head.checksum(), head.kind(), Parties.of(head.attributes()));
     }
 
     @Override

@@ -73,12 +73,16 @@ final class VersionWrites implements ObjectImports {
         ContainerEntry container = access.enterToPut(context, request.container(), request.key());
         Optional<ObjectFilters.WriteFilter> filter = reads.filters().onWrite(context, container.account(), request,
                 source.length());
+        Origin.Way way = source.isForm() && directory.levels().current().isAtLeast(FormatLevel.V25)
+                ? Origin.Way.FORM
+                : Origin.Way.DIRECT;
         return filter.isPresent()
-                ? filter.get().apply(source, (accepted, body) -> write(context, container, accepted, body))
-                : write(context, container, request, source);
+                ? filter.get().apply(source, (accepted, body) -> write(context, way, container, accepted, body))
+                : write(context, way, container, request, source);
     }
 
-    private ObjectStat write(RequestContext context, ContainerEntry container, PutRequest request, ObjectSource source)
+    private ObjectStat write(RequestContext context, Origin.Way way, ContainerEntry container, PutRequest request,
+            ObjectSource source)
             throws ObjectStoreException, IOException {
         StoragePolicies.Chosen policy = node.choosePolicy(container, request.storagePolicy());
         ObjectAttributes attributes = access.stored(container).ofNewObject(context, request.attributes());
@@ -92,7 +96,7 @@ final class VersionWrites implements ObjectImports {
             BodyWriter.Body body = bodies.write(context, source, order, write);
             ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), order.describe(attributes),
                     request.tags(), body.checksums(), policy.name(), List.of(), request.lock());
-            return commit(write, Origin.Way.DIRECT, version, head, JoinedETags.translate(reads, context,
+            return commit(write, way, version, head, JoinedETags.translate(reads, context,
                     ObjectRef.current(container.name(), request.key()), request.condition()), commit -> commit);
         }
     }

@@ -3,8 +3,10 @@ package io.spillway.cluster.directory;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
@@ -90,7 +92,12 @@ public sealed interface FileCommand extends ContainerCommand {
 
     /** Replaces the container's settings document of one kind; without a document it is removed. */
     record SetDocument(ContainerRef container, String kind,
-            Optional<String> document) implements FileCommand, Level24 {}
+            Optional<String> document) implements FileCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return BucketAccess.needsLevel25(kind, document.orElse("")) ? FormatLevel.V25 : FormatLevel.V24;
+        }
+    }
 
     /** Sets what the container may hold; empty for any number. What it holds already stays. */
     record LimitContainer(ContainerRef container, Optional<Long> objects,

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.event.NotificationRule;
@@ -68,7 +69,9 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
-        if (encrypted().anyMatch(head -> Envelope.level(head.attributes()) == FormatLevel.V25)) {
+        if (encrypted().anyMatch(head -> Envelope.level(head.attributes()) == FormatLevel.V25)
+                || settings.flatMap(Settings::documents).stream().flatMap(documents -> documents.entrySet().stream())
+                        .anyMatch(document -> BucketAccess.needsLevel25(document.getKey(), document.getValue()))) {
             return FormatLevel.V25;
         }
         if (renamed.isPresent() || items.stream().anyMatch(

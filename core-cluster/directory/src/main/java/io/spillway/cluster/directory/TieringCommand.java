@@ -36,6 +36,15 @@ public sealed interface TieringCommand extends ContainerCommand {
 
     record ReadNote(ObjectKey key, VersionId version, Instant at) {}
 
+    /** Writes the start or the completion of a client's restore to the change log. A version that is gone changes nothing. */
+    record NoteRestore(ContainerRef container, ObjectKey key, VersionId version,
+            boolean completed) implements TieringCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V25;
+        }
+    }
+
     /** Adds to the read counts of versions; one that is gone changes nothing. */
     record CountReads(ContainerRef container, List<ReadCount> reads) implements TieringCommand {
         public CountReads {

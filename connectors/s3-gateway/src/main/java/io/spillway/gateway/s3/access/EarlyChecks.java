@@ -55,7 +55,9 @@ public final class EarlyChecks {
                             .in(call.namespace()))
                     .owner());
         }
-        if (exists && call.path().ofKey().isEmpty() && call.operation().method().equals("PUT")) {
+        // An inventory's body has a condition key.
+        if (exists && call.path().ofKey().isEmpty() && call.operation().method().equals("PUT")
+                && call.operation() != S3Operation.PUT_BUCKET_INVENTORY_CONFIGURATION) {
             containers.statContainer(call.context(), call.bucket());
         }
         if (call.context().access().acl().isPresent()) {

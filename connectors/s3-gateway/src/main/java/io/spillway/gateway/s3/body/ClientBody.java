@@ -31,6 +31,7 @@ public final class ClientBody implements ObjectSource {
     private final Optional<AwsChunkedReader> chunked;
     private final OptionalLong length;
     private final ExpectedChecksums checksums;
+    private boolean form;
 
     private ClientBody(BodyReader reader, Optional<AwsChunkedReader> chunked, OptionalLong length,
             ExpectedChecksums checksums) {
@@ -52,6 +53,17 @@ public final class ClientBody implements ObjectSource {
     /** The same, where the checksum headers of the request do not tell of its body. */
     public static ClientBody openUnchecked(VerifiedRequest request, BodyReader raw) throws S3Exception {
         return open(request, raw, ExpectedChecksums.NONE);
+    }
+
+    /** Marks it as the file of a form. */
+    public ClientBody inForm() {
+        form = true;
+        return this;
+    }
+
+    @Override
+    public boolean isForm() {
+        return form;
     }
 
     private static ClientBody open(VerifiedRequest request, BodyReader raw, ExpectedChecksums checksums)

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.BucketAccess;
+import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.Containers;
 import io.spillway.cluster.api.object.Containers.ContainerStat;
@@ -46,7 +47,23 @@ public final class Buckets {
     }
 
     public S3Response create(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        Tags tags = configuration(call);
+        NewBucket wanted = configuration(call);
+        return create(call.with(wanted::addKeys), wanted.tags());
+    }
+
+    private record NewBucket(String location, Tags tags) {
+        void addKeys(ConditionKeys keys) {
+            if (!location.isEmpty()) {
+                keys.add("s3:LocationConstraint", location);
+            }
+            tags.pairs().forEach((name, value) -> {
+                keys.add("aws:RequestTag/" + name, value);
+                keys.add("aws:TagKeys", name);
+            });
+        }
+    }
+
+    private S3Response create(S3Call call, Tags tags) throws S3Exception, ObjectStoreException {
         RequestAttributes.requireOrdinaryBucket(call.headers());
         Optional<StoragePolicyName> policy = RequestAttributes.storagePolicy(call.headers());
         Map<String, String> documents = access.ofNewBucket(call);
@@ -175,24 +192,28 @@ public final class Buckets {
     }
 
     /** Reads the body of CreateBucket: refuses another region, and returns the tags that the bucket is to have. */
-    private Tags configuration(S3Call call) throws S3Exception, IOException {
+    private NewBucket configuration(S3Call call) throws S3Exception, IOException {
         byte[] document = call.headers().has("content-length") || call.headers().has("transfer-encoding")
                 ? call.body().readSmall(MAX_CONFIGURATION, call.heap())
                 : new byte[0];
         Tags tags = Tags.NONE;
+        String location = "";
         if (document.length == 0) {
-            return tags;
+            return new NewBucket(location, tags);
         }
         XmlInput xml = XmlInput.open(document, "CreateBucketConfiguration");
         while (xml.nextChild()) {
             switch (xml.name()) {
-                case "LocationConstraint" -> requireOwnRegion(region(call), xml.text().strip());
+                case "LocationConstraint" -> {
+                    location = xml.text().strip();
+                    requireOwnRegion(region(call), location);
+                }
                 case "Tags" -> tags = TagRules.ofNewBucket(xml);
                 default ->
                     throw S3Exception.notImplemented("The element " + xml.name() + " of a bucket's configuration");
             }
         }
-        return tags;
+        return new NewBucket(location, tags);
     }
 
     private String region(S3Call call) {

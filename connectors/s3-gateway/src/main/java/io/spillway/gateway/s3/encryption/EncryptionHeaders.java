@@ -80,6 +80,18 @@ public final class EncryptionHeaders {
         return stat;
     }
 
+    /** S3 treats a wrong key for a copy's source as a bad request, and as denied only on a read. */
+    public static void requireSourceKey(S3Call call, ObjectStat source) throws S3Exception {
+        Optional<SecretKey> key = ofWrite(call).encryption().sourceKey();
+        try {
+            if (key.isPresent()) {
+                var _ = Envelope.checkCustomerKey(Envelope.of(source.attributes()), key);
+            }
+        } catch (ObjectStoreException.KeyRefused e) {
+            throw S3Exception.invalidRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
     private static boolean hasAny(Headers headers, String prefix) {
         SortedSet<String> rest = headers.names().tailSet(prefix);
         return !rest.isEmpty() && rest.first().startsWith(prefix);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.MultipartUploads;
 import io.spillway.cluster.api.object.MultipartUploads.PartListing;
@@ -43,7 +44,7 @@ public final class UploadListings {
         XmlOutput xml = XmlOutput.result("ListPartsResult").element("Bucket", call.bucket().local())
                 .element("Key", encoding.apply(call.key().value())).element("UploadId", query.get("uploadId"));
         encoding.announce(xml);
-        owner(xml, call).element("StorageClass", ObjectStat.STANDARD).element("PartNumberMarker", after)
+        owner(xml, call, page.parties()).element("StorageClass", ObjectStat.STANDARD).element("PartNumberMarker", after)
                 .element("MaxParts", limit).element("IsTruncated", page.next().isPresent());
         xml.element("NextPartNumberMarker",
                 page.next().orElse(page.parts().isEmpty() ? 0 : page.parts().getLast().number()));
@@ -114,16 +115,19 @@ public final class UploadListings {
             throws ObjectStoreException {
         xml.open("Upload").element("Key", encoding.apply(upload.key().value()))
                 .element("UploadId", upload.id().value());
-        owner(xml, call).element("StorageClass", ObjectStat.STANDARD).element("Initiated",
+        owner(xml, call, upload.parties()).element("StorageClass", ObjectStat.STANDARD).element("Initiated",
                 HttpDates.xml(upload.begun()));
         upload.checksum().ifPresent(algorithm -> xml.element("ChecksumAlgorithm", algorithm.name())
                 .element("ChecksumType", upload.kind().name()));
         xml.close();
     }
 
-    private static XmlOutput owner(XmlOutput xml, S3Call call) throws ObjectStoreException {
-        String account = call.owner().value();
-        return xml.open("Initiator").element("ID", account).element("DisplayName", account).close().open("Owner")
+    private static XmlOutput owner(XmlOutput xml, S3Call call, MultipartUploads.Parties parties)
+            throws ObjectStoreException {
+        String account = call.configuration().access().effective(parties.acl(), call.owner()).owner().value();
+        String initiator = parties.initiator().map(Initiator::id).orElse(account);
+        return xml.open("Initiator").element("ID", initiator)
+                .element("DisplayName", initiator.substring(initiator.lastIndexOf('/') + 1)).close().open("Owner")
                 .element("ID", account).element("DisplayName", account).close();
     }
 

@@ -64,9 +64,9 @@ public final class CopyObject {
                 tags(call), checksums, policy, RequestAttributes.condition(call.headers()),
                 LockRules.ofNewObject(call.headers()));
         ObjectStat made = copy(call, request);
-        // Some clients send STANDARD with every write, so it recalls an object only where it is all that the copy asks for.
+        // A copy in place keeps its bytes in their target, unless it names STANDARD.
         classes.honour(call, made, storageClass.or(() -> call.headers().get(RequestedClass.HEADER)
-                .filter(name -> unchanged && name.equals(ObjectStat.STANDARD))));
+                .filter(name -> name.equals(ObjectStat.STANDARD) && (unchanged || !name.equals(made.storageClass())))));
         return source.named(ObjectHeaders.written(EncryptionHeaders.describe(call, made, result(made)), made));
     }
 

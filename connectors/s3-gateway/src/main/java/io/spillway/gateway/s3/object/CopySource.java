@@ -4,6 +4,7 @@ import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3ErrorCode;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
@@ -26,6 +27,7 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
         ObjectRef named = parse(call.header("x-amz-copy-source").orElse(""));
         var source = new ObjectRef(named.container().in(call.namespace()), named.key(), named.version());
         ObjectStat stat = stat(call, objects, source);
+        EncryptionHeaders.requireSourceKey(call, stat);
         ReadConditions conditions = ReadConditions.ofCopySource(call.headers());
         conditions.require(stat);
         return new CopySource(conditions.any() ? stat.ref() : source, stat, source.version().isPresent());

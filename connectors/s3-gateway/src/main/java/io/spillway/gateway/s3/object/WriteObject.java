@@ -16,6 +16,7 @@ import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.lock.LockRules;
 import io.spillway.gateway.s3.operation.S3Call;
+import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.operation.S3Response;
 import io.spillway.gateway.s3.storageclass.RequestedClass;
 import io.spillway.gateway.s3.tagging.TagRules;
@@ -31,7 +32,7 @@ public final class WriteObject {
     }
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        ClientBody body = call.body();
+        ClientBody body = call.operation() == S3Operation.POST_OBJECT ? call.body().inForm() : call.body();
         Optional<String> named = call.header("x-amz-checksum-algorithm");
         Set<ChecksumAlgorithm> kept = body.announced().isEmpty() && named.isPresent()
                 ? Set.of(ChecksumNames.parse("x-amz-checksum-algorithm", named.get()))

@@ -1,8 +1,10 @@
 package io.spillway.gateway.s3.operation;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 
 import io.spillway.cluster.api.access.Acl;
+import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -63,6 +65,11 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
     public RequestContext internal() {
         return new RequestContext(new RequestContext.Principal.SystemPrincipal("s3"), context.requestId(),
                 context.deadline());
+    }
+
+    /** The call with condition keys that are known only from its body. */
+    public S3Call with(Consumer<ConditionKeys> keys) {
+        return new S3Call(operation, request, context.with(keys), path, raw, heap, lookup);
     }
 
     public Headers headers() {

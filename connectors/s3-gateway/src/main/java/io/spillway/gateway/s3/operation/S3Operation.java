@@ -146,6 +146,10 @@ public enum S3Operation {
 
                 Map.entry("intelligent-tiering", "IntelligentTieringConfiguration"),
                 Map.entry("metrics", "MetricsConfiguration"), Map.entry("torrent", "Torrent"));
+        /** Prefixes of S3's headers that no operation here takes, and of the families that Amazon keeps extending. */
+        static final Set<String> FAMILIES = names(
+                "x-amz-bucket- x-amz-checksum- x-amz-copy-source x-amz-create-session-"
+                        + " x-amz-grant- x-amz-if- x-amz-mfa x-amz-object- x-amz-rename- x-amz-server-side-encryption x-amz-write-");
         static final String LIST = "prefix delimiter max-keys encoding-type ";
         static final String SSE_C = "x-amz-server-side-encryption-customer-algorithm x-amz-server-side-encryption-customer-key"
                 + " x-amz-server-side-encryption-customer-key-md5 ";
@@ -256,7 +260,7 @@ public enum S3Operation {
             }
         }
         for (String name : head.headers().names()) {
-            if (asks(name) && !takesHeader(name)) {
+            if (asks(name) && !takesHeader(name) && !isUndefined(name)) {
                 throw S3Exception.notImplemented("The header " + name + " of " + this).detail("Header", name);
             }
         }
@@ -328,6 +332,12 @@ public enum S3Operation {
     private static boolean asks(String header) {
         return header.startsWith("x-amz-") || header.startsWith("x-spillway-") || header.startsWith("if-")
                 || header.equals("range");
+    }
+
+    /** Proxies and tools add headers that mean nothing to S3. One that does must not be dropped silently. */
+    private static boolean isUndefined(String header) {
+        return header.startsWith("x-amz-") && Parts.FAMILIES.stream().noneMatch(header::startsWith)
+                && Arrays.stream(values()).noneMatch(operation -> operation.takesHeader(header));
     }
 
     private boolean takesHeader(String name) {

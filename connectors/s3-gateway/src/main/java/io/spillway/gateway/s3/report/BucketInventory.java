@@ -64,8 +64,12 @@ public final class BucketInventory {
                 .document());
     }
 
-    public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        XmlElement inventory = DOCUMENT.receive(call);
+    public S3Response put(S3Call received) throws S3Exception, ObjectStoreException, IOException {
+        XmlElement inventory = DOCUMENT.receive(received);
+        S3Call call = received.with(keys -> inventory.find("OptionalFields")
+                .ifPresent(fields -> fields.texts("Field")
+                        .forEach(field -> keys.add("s3:InventoryAccessibleOptionalFields", field))));
+        containers.statContainer(call.context(), call.bucket());
         if (!inventory.optional("Id").equals(call.query().get("id"))) {
             throw new S3Exception(S3ErrorCode.ID_MISMATCH,
                     "Document ID does not match the specified configuration ID.");

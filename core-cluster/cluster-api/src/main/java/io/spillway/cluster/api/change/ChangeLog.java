@@ -83,6 +83,7 @@ public interface ChangeLog {
             return switch (kind) {
                 case PUT -> Optional.of(switch (way) {
                     case DIRECT, RULE -> ObjectEvent.PUT;
+                    case FORM -> ObjectEvent.POST;
                     case COPY -> ObjectEvent.COPY;
                     case UPLOAD -> ObjectEvent.COMPLETE;
                 });
@@ -92,6 +93,8 @@ public interface ChangeLog {
                 case UNTAGGED -> Optional.of(ObjectEvent.UNTAGGED);
                 case TIERED -> Optional.of(ObjectEvent.MOVED);
                 case RECALLED -> Optional.of(ObjectEvent.BACK);
+                case RESTORING -> Optional.of(ObjectEvent.RESTORING);
+                case RESTORED -> Optional.of(ObjectEvent.RESTORED);
                 // The same object copied onto itself.
                 case ATTRIBUTES -> Optional.of(ObjectEvent.COPY);
                 case ACL, LOCK, RELEASED, STORED, SETTINGS, MISSED -> Optional.empty();
@@ -118,7 +121,9 @@ public interface ChangeLog {
             /** The container's own tags, limits, versioning, locks or notifications. */
             SETTINGS,
             /** A version's access control list. */
-            ACL
+            ACL,
+            /** A RestoreObject request was accepted, or is complete. From format level 25, for notification rules only. */
+            RESTORING, RESTORED
         }
     }
 

@@ -35,6 +35,8 @@ public record Origin(String by, Way way, Optional<Request> request) {
         /** The object was put together of the parts of an upload. */
         UPLOAD,
         /** A rule asked for it, and no person. */
-        RULE
+        RULE,
+        /** A browser posted it in a form. From format level 25. */
+        FORM
     }
 }

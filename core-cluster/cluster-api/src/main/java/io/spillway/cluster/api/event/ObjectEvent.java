@@ -5,12 +5,15 @@ import java.util.List;
 
 /** What can happen to an object, by the names of S3's event notifications. */
 public enum ObjectEvent {
-    PUT("ObjectCreated:Put"), COPY("ObjectCreated:Copy"), COMPLETE("ObjectCreated:CompleteMultipartUpload"),
+    PUT("ObjectCreated:Put"), POST("ObjectCreated:Post"), COPY("ObjectCreated:Copy"), COMPLETE(
+            "ObjectCreated:CompleteMultipartUpload"),
     /** A version or a marker was deleted for good. */
     DELETE("ObjectRemoved:Delete"), MARKER("ObjectRemoved:DeleteMarkerCreated"), TAGS("ObjectTagging:Put"), UNTAGGED(
             "ObjectTagging:Delete"),
     /** The bytes are on the volumes again. */
     BACK("ObjectRestore:Completed"),
+    /** A client asked for an archived object, and it has become readable. */
+    RESTORING("ObjectRestore:Post"), RESTORED("ObjectRestore:Completed"),
     /** A rule deleted it. */
     EXPIRED("LifecycleExpiration:Delete"), EXPIRED_MARKER("LifecycleExpiration:DeleteMarkerCreated"),
     /** The bytes are in a target. */
@@ -36,9 +39,11 @@ public enum ObjectEvent {
             return List.of();
         }
         String wanted = name.substring(PREFIX.length());
+        // Earlier releases reported a form as a Put, so rules that name it keep getting forms.
         return Arrays.stream(values())
-                .filter(event -> event.title.equals(wanted) || (wanted.endsWith(ALL)
-                        && event.title.startsWith(wanted.substring(0, wanted.length() - 1))))
+                .filter(event -> event.title.equals(wanted) || (event == POST && PUT.title.equals(wanted))
+                        || (wanted.endsWith(ALL)
+                                && event.title.startsWith(wanted.substring(0, wanted.length() - 1))))
                 .toList();
     }
 

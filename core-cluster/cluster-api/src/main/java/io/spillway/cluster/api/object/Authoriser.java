@@ -3,6 +3,7 @@ package io.spillway.cluster.api.object;
 import java.util.Optional;
 
 import io.spillway.cluster.api.access.BucketAccess;
+import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -29,6 +30,11 @@ public interface Authoriser {
 
         /** The version that the call names. */
         default Optional<VersionId> version() {
+            return Optional.empty();
+        }
+
+        /** Of the multipart upload that the call names. */
+        default Optional<Initiator> initiator() throws ObjectStoreException {
             return Optional.empty();
         }
 

@@ -8,12 +8,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
+import io.spillway.cluster.api.access.Acl;
+import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.policy.lifecycle.Deadlines.Deadline;
@@ -77,6 +80,17 @@ public interface MultipartUploads {
     record UploadRef(ContainerName container, ObjectKey key, UploadId id) {}
 
     /**
+     * Who began an upload, and who will own its object.
+     *
+     * @param acl in its stored form; empty for the bucket owner's private one
+     */
+    record Parties(Optional<Initiator> initiator, Optional<String> acl) {
+        public static Parties of(ObjectAttributes upload) {
+            return new Parties(Initiator.of(upload), upload.system(Acl.NAME));
+        }
+    }
+
+    /**
      * How an upload is completed.
      *
      * @param condition checked beside the one that the upload was begun with
@@ -126,7 +140,7 @@ public interface MultipartUploads {
      * @param checksum what the upload was begun with
      */
     public record PartListing(List<PartStat> parts, OptionalInt next, Optional<ChecksumAlgorithm> checksum,
-            Checksum.Kind kind) {
+            Checksum.Kind kind, Parties parties) {
         public PartListing {
             parts = List.copyOf(parts);
         }
@@ -186,6 +200,11 @@ public interface MultipartUploads {
         }
 
         public record Upload(ObjectKey key, UploadId id, Instant begun, Optional<ChecksumAlgorithm> checksum,
-                Checksum.Kind kind) {}
+                Checksum.Kind kind, Optional<Parties> answered) {
+            /** A node of an earlier release answers without them. */
+            public Parties parties() {
+                return answered.orElseGet(() -> Parties.of(ObjectAttributes.NONE));
+            }
+        }
     }
 }

@@ -34,6 +34,11 @@ public interface ObjectSource {
         return true;
     }
 
+    /** Whether the bytes are the file of a browser's form, which events tell apart. */
+    default boolean isForm() {
+        return false;
+    }
+
     /** The checksum that the client wants stored and returned, known before the bytes arrive. */
     default Optional<ChecksumAlgorithm> announced() {
         return Optional.empty();

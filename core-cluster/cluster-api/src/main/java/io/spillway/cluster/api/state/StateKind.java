@@ -115,7 +115,7 @@ public enum StateKind {
                     "function-trigger/", "function-trigger-index/"),
             Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     REQUESTED_WORK("archive retrievals, dead letters and backup times",
-            settings(NAME, ANY_NODE, "restore/", "function-dead-letter/", "backup/last/", "backup/seen/", "backup/checked/"),
+            settings(NAME, ANY_NODE, "restore/", "restore-event/", "function-dead-letter/", "backup/last/", "backup/seen/", "backup/checked/"),
             Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     MARKERS("IAM revisions and set-up markers",
             settings(NAME, ANY_NODE, "iam/revision/", "initial-bucket/", "admin-keys-moved"),

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.MultipartUploads.PartListing;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;
+import io.spillway.cluster.api.object.MultipartUploads.Parties;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListing;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
@@ -30,17 +31,18 @@ record InMemoryUpload(UploadId id, PutRequest request, Checksum.Kind kind, Insta
     }
 
     UploadListing.Upload listed() {
-        return new UploadListing.Upload(request.key(), id, begun, checksum(), kind);
+        return new UploadListing.Upload(request.key(), id, begun, checksum(), kind,
+                Optional.of(Parties.of(request.attributes())));
     }
 
     PartListing list(int after, int limit) {
         List<PartStat> behind = parts.tailMap(after, false).values().stream().map(Part::stat).toList();
         if (behind.size() <= limit) {
-            return new PartListing(behind, OptionalInt.empty(), checksum(), kind);
+            return new PartListing(behind, OptionalInt.empty(), checksum(), kind, Parties.of(request.attributes()));
         }
         List<PartStat> page = behind.subList(0, limit);
-        return new PartListing(page, OptionalInt.of(page.isEmpty() ? after : page.getLast().number()), checksum(),
-                kind);
+        return new PartListing(page, OptionalInt.of(page.isEmpty() ? after : page.getLast().number()), checksum(), kind,
+                Parties.of(request.attributes()));
     }
 
     /** The parts that the client names, once they are seen to be the ones that are stored. */

@@ -45,8 +45,9 @@ public interface MultipartContract extends StoreFixture {
         assertThat(part.etag()).isEqualTo(Digests.md5Hex(body));
         assertThat(part.checksums()).extracting(Checksum::value)
                 .containsExactly(Digests.checksum(ChecksumAlgorithm.CRC32, body).value());
-        assertThat(store().listParts(tenant.context(), upload, 0, 10)).isEqualTo(new PartListing(List.of(part),
-                OptionalInt.empty(), Optional.of(ChecksumAlgorithm.CRC32), Checksum.Kind.COMPOSITE));
+        PartListing listed = store().listParts(tenant.context(), upload, 0, 10);
+        assertThat(listed).isEqualTo(new PartListing(List.of(part),
+                OptionalInt.empty(), Optional.of(ChecksumAlgorithm.CRC32), Checksum.Kind.COMPOSITE, listed.parties()));
     }
 
     @Test

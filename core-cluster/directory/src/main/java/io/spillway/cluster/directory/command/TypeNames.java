@@ -62,6 +62,7 @@ final class TypeNames {
             Map.entry(ObjectCommand.CompleteUpload.class, "complete"),
             Map.entry(ObjectCommand.AbortUpload.class, "abort"),
             Map.entry(TieringCommand.NoteReads.class, "reads"),
+            Map.entry(TieringCommand.NoteRestore.class, "restore-event"),
             Map.entry(TieringCommand.CountReads.class, "read-counts"),
             Map.entry(TieringCommand.RetainVersions.class, "retain-versions"),
             Map.entry(TieringCommand.Stay.class, "stay"),

@@ -21,9 +21,11 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Epoch;
 import io.spillway.cluster.directory.StreamCommand.CarryOut;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangeTable {
     /** No client makes these changes, so a newer version that never came from a lost site is still awaited. */
     private static final Set<Change.Kind> UPKEEP = Set.of(Change.Kind.TIERED, Change.Kind.RELEASED,
-            Change.Kind.RECALLED, Change.Kind.STORED);
+            Change.Kind.RECALLED, Change.Kind.RESTORING, Change.Kind.RESTORED, Change.Kind.STORED);
 
     private static final byte[] NONE = {};
     /** Behind every key. */
@@ -80,6 +82,12 @@ final class ChangeTable {
             tx.header().lastChange++;
             insert(tx, Change.Kind.MISSED, key.utf8(), Ids.raw(unused), PLAIN, NONE, 0, "");
         }
+    }
+
+    static Outcome noteRestore(Transaction tx, TieringCommand.NoteRestore command) {
+        VersionTable.narrow(tx.file(), command.key(), command.version())
+                .ifPresent(row -> tx.record(command.completed() ? Change.Kind.RESTORED : Change.Kind.RESTORING, row));
+        return new Outcome.Done();
     }
 
     private static int slot(Versioning versioning, VersionRow row) {

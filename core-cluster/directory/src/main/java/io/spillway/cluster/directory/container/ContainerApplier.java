@@ -35,6 +35,8 @@ final class ContainerApplier {
         }
         if (tx.header().state == Header.State.FOLLOWING && isOfWriter(command)) {
             return switch (command) {
+                // A secondary site restores objects, but raises no events.
+                case TieringCommand.NoteRestore _ -> new Outcome.Done();
                 // Whoever moves objects by rules passes this container over.
                 case TieringCommand.PlanIntents _ -> new Outcome.Taken(List.of(), tx.instant());
                 case TieringCommand.ExpireVersions _ -> new Outcome.Expired(0, 0);
@@ -89,6 +91,7 @@ final class ContainerApplier {
             case ObjectCommand.CompleteUpload complete -> UploadCommands.complete(tx, complete);
             case ObjectCommand.AbortUpload abort -> UploadCommands.abort(tx, abort);
             case TieringCommand.NoteReads reads -> VersionTable.noteReads(tx, reads);
+            case TieringCommand.NoteRestore restore -> ChangeTable.noteRestore(tx, restore);
             case TieringCommand.CountReads reads -> ReadTable.count(tx, reads);
             case TieringCommand.RetainVersions retain -> VersionLock.retain(tx, retain);
             case TieringCommand.Stay stay -> VersionTable.stay(tx, stay);
@@ -181,7 +184,7 @@ final class ContainerApplier {
             case StreamCommand.ApplyDivergent _,ObjectCommand.MoveObject _ -> true;
             case HistoryCommand.ReopenFile _,HistoryCommand.PurgeHistory _ -> false;
             case HistoryCommand _ -> true;
-            case TieringCommand.CountReads _,TieringCommand.RetainVersions _ -> true;
+            case TieringCommand.NoteRestore _,TieringCommand.CountReads _,TieringCommand.RetainVersions _ -> true;
             case StreamCommand.SettleDivergent _,UpkeepCommand.TrimOperations _,FileCommand.Handoff _ ->
                 false;
             case ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,ObjectCommand.CommitObject _,ObjectCommand.DeleteObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.UpdateAttributes _,FileCommand.TagContainer _,FileCommand.SetVersioning _,FileCommand.SetNotifications _,FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,ObjectCommand.AbortUpload _,TieringCommand.NoteReads _,TieringCommand.Stay _,TieringCommand.ChangeStoragePolicy _,TieringCommand.NoteReview _,TieringCommand.ExpireVersions _,TieringCommand.BringBack _,TieringCommand.AllowExpiry _,TieringCommand.PlanIntents _,TieringCommand.ExpectPack _,TieringCommand.CommitPack _,TieringCommand.Repack _,TieringCommand.MoveCopy _,UpkeepCommand.RecordBackup _,FileCommand.LimitContainer _,StreamCommand.Follow _,StreamCommand.TakeSection _,StreamCommand.TakeLate _,StreamCommand.GoBack _,StreamCommand.StopWriting _,StreamCommand.StartWriting _,ObjectCommand.ImportObject _,ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _ ->

@@ -106,7 +106,7 @@ final class DivergentTable {
             // A rename is rolled back whole. Replaying its delete alone would destroy the object.
             case DELETE -> Renames.isDeparture(change) ? Optional.empty() : Optional.of(Kind.DELETE);
             case SETTINGS -> Optional.of(Kind.SETTINGS);
-            case PUT, MISSED, TIERED, RELEASED, RECALLED, STORED -> Optional.empty();
+            case PUT, MISSED, TIERED, RELEASED, RECALLED, RESTORING, RESTORED, STORED -> Optional.empty();
         };
     }
 

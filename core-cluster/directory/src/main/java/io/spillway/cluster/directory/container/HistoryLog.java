@@ -100,7 +100,8 @@ final class HistoryLog {
             case PUT -> {
                 append(tx, row, Kind.ADDED, null);
                 // A rename or a rollback may bring an old version behind the seed's position.
-                boolean mayBeOld = ProtectionRow.of(tx).seed() != null && tx.origin().way() != Origin.Way.DIRECT;
+                boolean mayBeOld = ProtectionRow.of(tx).seed() != null && tx.origin().way() != Origin.Way.DIRECT
+                        && tx.origin().way() != Origin.Way.FORM;
                 UnprotectedTable.add(tx, row, mayBeOld ? 0 : tx.date().toEpochMilli());
                 count(tx, replaces ? 1 : 0, 0);
             }

@@ -14,6 +14,7 @@ import java.util.Set;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.FileOperations.Details;
+import io.spillway.cluster.api.object.MultipartUploads.Parties;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListRequest;
 import io.spillway.cluster.api.object.MultipartUploads.UploadListing;
@@ -124,7 +125,8 @@ final class Listings {
         return new UploadListing(
                 scan.rows().stream()
                         .map(upload -> new UploadListing.Upload(upload.head().key(), upload.id(), upload.begun(),
-                                upload.head().checksum(), upload.head().kind()))
+                                upload.head().checksum(), upload.head().kind(),
+                                Optional.of(Parties.of(upload.head().attributes()))))
                         .toList(),
                 scan.prefixes(), scan.more() ? lastKey : Optional.empty(),
                 scan.more() ? lastUpload : Optional.empty());

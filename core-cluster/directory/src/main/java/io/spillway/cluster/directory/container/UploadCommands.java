@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -131,7 +132,7 @@ final class UploadCommands {
         }
         UploadHead head = upload.head();
         // Read here and not by the proposer: a part that is uploaded again keeps its ETag and changes its nonce.
-        ObjectAttributes sealed = Envelope.replace(head.attributes(), Envelope.of(head.attributes())
+        ObjectAttributes sealed = Envelope.replace(Initiator.without(head.attributes()), Envelope.of(head.attributes())
                 .map(envelope -> envelope.withNonces(chosen.stream().map(Part::nonce).collect(Collectors.joining()))));
         ObjectAttributes attributes = command.checksums().isEmpty() || !tx.header().level.isAtLeast(FormatLevel.V24)
                 ? sealed

@@ -1,0 +1,123 @@
+package io.spillway.cluster.store;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.event.ObjectEvent;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.TieringCommand;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Raises the events of RestoreObject. Targets restore whole packs, so the versions that clients asked for are remembered here, and
+ * only if a notification rule wants their completion.
+ */
+public final class RestoreEvents {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreEvents.class);
+    /** Followed by BUCKET/REFERENCE/VERSION. The text is the time of the request, a space and the key. */
+    private static final String ROWS = "restore-event/";
+    /** Each pass loads all of them and looks each one up. */
+    private static final int MAX_WAITING = 50_000;
+    /** The slowest restore takes two days. One that is unknown for so long was lost with its target. */
+    private static final Duration TIMEOUT = Duration.ofDays(7);
+
+    private final LocalNode node;
+    private final KeptTexts texts;
+    /** As of the last pass, plus what this node has added since. */
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    public RestoreEvents(LocalNode node, KeptTexts texts) {
+        this.node = node;
+        this.texts = texts;
+    }
+
+    /** Call it after the target has accepted the restore. */
+    void requested(RequestContext context, ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
+        if (!node.directory().levels().current().isAtLeast(FormatLevel.V25)) {
+            return;
+        }
+        boolean awaited = isWanted(bucket, version, ObjectEvent.RESTORED);
+        if (awaited && waiting.incrementAndGet() > MAX_WAITING) {
+            throw new ObjectStoreException.Unavailable(
+                    MAX_WAITING + " restores wait for their completion event; repeat the request when some are done",
+                    Duration.ofMinutes(30));
+        }
+        if (isWanted(bucket, version, ObjectEvent.RESTORING)) {
+            Outcome.Applied _ = node.proposals()
+                    .propose(context,
+                            new TieringCommand.NoteRestore(bucket.ref(), version.key(), version.version(), false))
+                    .applied();
+        }
+        if (awaited) {
+            texts.keep(ROWS + bucket.name() + "/" + bucket.ref().value() + "/" + version.version().value(),
+                    node.clock().instant() + " " + version.key().value());
+        }
+    }
+
+    private boolean isWanted(ContainerEntry bucket, ObjectVersion version, ObjectEvent event)
+            throws ObjectStoreException {
+        return node.directory().notifications(bucket.ref()).stream()
+                .anyMatch(rule -> rule.matches(event, version.key()));
+    }
+
+    /** Raises the event of each restore that is complete, at least once. Run it on the leader. */
+    public synchronized void announce() {
+        Map<String, String> rows = texts.all(ROWS);
+        waiting.set(rows.size());
+        rows.forEach((name, text) -> {
+            String[] request = text.split(" ", 2);
+            String key = request[1];
+            String[] words = name.split("/", -1);
+            try {
+                if (isOver(new ContainerRef(words[2]), new ObjectKey(key), new VersionId(words[3]),
+                        Instant.parse(request[0]))) {
+                    texts.forget(name);
+                }
+            } catch (ObjectStoreException e) {
+                LOG.debug("The restore of {}/{} is checked again in the next pass: {}", words[1], key, e.getMessage());
+            }
+        });
+    }
+
+    /** Keeps the limit current on the other nodes. */
+    public void count() {
+        waiting.set(texts.all(ROWS).size());
+    }
+
+    /** A version that was deleted meanwhile has no event, and a recall raises its own. */
+    private boolean isOver(ContainerRef bucket, ObjectKey key, VersionId version, Instant requested)
+            throws ObjectStoreException {
+        if (node.directory().findContainer(bucket).isEmpty()) {
+            return true;
+        }
+        List<Metachunk> first = node.directory().metachunks(bucket, version, 0, 1);
+        if (first.isEmpty() || !(first.getFirst().location() instanceof Location.Remote(var copy))) {
+            return true;
+        }
+        Optional<Restoration> state = node.remote().restoration(copy);
+        if (state.filter(Restoration.Done.class::isInstance).isEmpty()) {
+            return state.isEmpty() && requested.plus(TIMEOUT).isBefore(node.clock().instant());
+        }
+        Outcome.Applied _ = node.directory().propose(new TieringCommand.NoteRestore(bucket, key, version, true))
+                .applied();
+        return true;
+    }
+
+}
