@@ -2,13 +2,15 @@
 @import io.spillway.dashboard.Visit
 @param Visit visit
 @param AuditAnswer audit
-@template.layout(visit = visit, title = "Changes", command = "tail audit.log", content = @`
+@param String search
+@template.layout(visit = visit, title = "Changes", command = "spillway cluster audit", content = @`
 @template.settings.menu(visit = visit, here = "changes")
+<form class="find"><label for="search">Containing</label><input id="search" name="search" value="${search}" autocomplete="off"><button>Search</button></form>
 @if(audit.unreadNodes() != null && !audit.unreadNodes().isEmpty())
-<p class="notice">Changes may be missing. The logs of these nodes could not be read: ${String.join(", ", audit.unreadNodes())}</p>
+<p class="notice">These nodes do not answer, so changes that they have not passed on are missing: ${String.join(", ", audit.unreadNodes())}</p>
 @endif
 @if(audit.changes().isEmpty())
-<p>No changes yet.</p>
+<p>${search.isEmpty() ? "No changes yet." : "No recent change contains this text."}</p>
 @else
 <p>The last ${audit.changes().size()} requested changes, newest first. The log itself keeps more.</p>
 <table>

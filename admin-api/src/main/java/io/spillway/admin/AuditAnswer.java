@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest changes that somebody made through this API, newest first.
  *
- * @param unreadNodes the nodes whose logs could not be read, so that their changes are missing
+ * @param unreadNodes the nodes whose logs could not be read, so that changes of theirs may be missing
  */
 @Serdeable
 public record AuditAnswer(List<Change> changes, @Nullable List<String> unreadNodes) {
-    /** Who asked for what, on what, and with which result; all as the log has it. */
+    /** Who asked for what, on what, and with which result; all as the log has it. In a cluster, {@code node} recorded it. */
     @Serdeable
-    public record Change(String time, String who, String what, String on, String result, String client) {}
+    public record Change(String time, String who, String what, String on, String result, String client, @Nullable String node) {}
 }

@@ -132,8 +132,9 @@ public class SettingsPages {
     @Get("/changes")
     HttpResponse<String> changes(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        AuditAnswer audit = visit.call(ClusterCalls.auditLog());
-        return Visit.show(out -> JtechangesGenerated.render(out, null, visit, audit));
+        String search = request.getParameters().getFirst("search").orElse("").strip();
+AuditAnswer audit = visit.call(ClusterCalls.auditLog(search.isEmpty() ? Map.of() : Map.of("search", search)));
+        return Visit.show(out -> JtechangesGenerated.render(out, null, visit, audit, search));
     }
 
     @Get("/configuration")

@@ -26,9 +26,7 @@ public final class ClusterCalls {
         return Call.get(ConfigurationAnswer.class, "/v1/configuration");
     }
 
-    public static Call<AuditAnswer> auditLog() {
-        return Call.get(AuditAnswer.class, "/v1/audit");
-    }
+    
 
     public static Call<ClusterAnswer> nodes() {
         return Call.get(ClusterAnswer.class, "/v1/cluster");
@@ -115,4 +113,9 @@ public final class ClusterCalls {
     public static Call<CacheAnswer> clearCache() {
         return Call.delete(CacheAnswer.class, "/v1/cache");
     }
+
+/** @param filter limit, search */
+public static Call<AuditAnswer> auditLog(Map<String, ?> filter) {
+return Call.get(AuditAnswer.class, "/v1/audit").with(filter);
+}
 }

@@ -24,6 +24,8 @@ import io.micronaut.http.annotation.Filter;
 import io.micronaut.http.annotation.RequestFilter;
 import io.micronaut.http.annotation.ResponseFilter;
 import io.micronaut.http.annotation.ServerFilter;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.web.router.RouteAttributes;
 import io.spillway.admin.ErrorAnswer;
 import io.spillway.appliance.configuration.AdminConfiguration;
@@ -68,12 +70,14 @@ public final class AccessFilter implements Ordered {
     private final Connections connections;
     private final PageAccess pages;
     private final OwnApi own;
+private final Optional<ClusterAudit> cluster;
     /** By the name of the key; callers without a valid token share one. */
     private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
 
     AccessFilter(AdminKeys keys, SingleSignOn logins, AdminConfiguration configuration, Connections connections,
             PageAccess pages,
-            OwnApi own) {
+            OwnApi own, Optional<ClusterAudit> cluster) {
+this.cluster = cluster;
         this.own = own;
         this.pages = pages;
         this.connections = connections;
@@ -138,6 +142,7 @@ public final class AccessFilter implements Ordered {
     }
 
     @ResponseFilter
+@ExecuteOn(TaskExecutors.BLOCKING)
     void record(HttpRequest<?> request, HttpResponse<?> response) {
         request.getAttribute(CALLER, String.class).ifPresent(caller -> audit(request, caller, response));
     }
@@ -173,7 +178,8 @@ public final class AccessFilter implements Ordered {
         if (response.code() < HttpStatus.BAD_REQUEST.getCode()) {
             response.getBody().ifPresent(body -> name(body, subject));
         }
-        AuditLog.write(caller, route(request), subject, response.code(), own.person(request));
+        var change = AuditLog.write(caller, route(request), subject, response.code(), own.person(request));
+cluster.ifPresent(nodes -> nodes.replicate(change));
     }
 
     private static String route(HttpRequest<?> request) {

@@ -1,11 +1,15 @@
 package io.spillway.appliance.admin;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.QueryValue;
 import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
@@ -16,16 +20,17 @@ import io.spillway.appliance.admin.AdminServer.Facts;
 import io.spillway.appliance.configuration.LogConfiguration;
 import io.spillway.appliance.configuration.LogConfiguration.Destination;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.membership.ClusterMembership;
+import io.spillway.appliance.log.AuditLog;
+import org.jspecify.annotations.Nullable;
 
 /** How this node is set up, and who changed what. */
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class NodeController {
     private final Facts facts;
-    private final Optional<ClusterMembership> nodes;
+    private final Optional<ClusterAudit> nodes;
 
-    NodeController(Facts facts, Optional<ClusterMembership> nodes) {
+    NodeController(Facts facts, Optional<ClusterAudit> nodes) {
         this.nodes = nodes;
         this.facts = facts;
     }
@@ -37,17 +42,26 @@ public class NodeController {
         return new ConfigurationAnswer(facts.configuration().settings());
     }
 
-    /** The last hundred lines of the audit logs of all nodes, newest first. */
+    /**
+     * The audit log of all nodes, newest first. Any node answers, also without a quorum.
+     *
+     * @param search text that an entry must contain, such as a key's ID
+     */
     @Get("/audit")
     @Needs(Role.OPERATOR)
-    AuditAnswer audit() throws IOException {
+    AuditAnswer audit(@QueryValue(defaultValue = "100") int limit, @Nullable @QueryValue String search) throws IOException {
+if (limit < 1) {
+throw new HttpStatusException(HttpStatus.BAD_REQUEST, "the limit must be at least 1");
+}
         LogConfiguration log = facts.configuration().log();
-        if (log.audit() != Destination.FILE) {
+        if (log.audit() != Destination.FILE && nodes.filter(ClusterAudit::isReplicated).isEmpty()) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "log.audit is stderr, so the audit log is in the appliance's output, for example in journalctl");
         }
-        return nodes.isPresent() && nodes.get().isTogether()
-                ? ClusterAudit.ofAll(nodes.get())
-                : ClusterAudit.ofThisNode(log);
+        UnaryOperator<Stream<AuditAnswer.Change>> selection = changes -> changes
+.filter(change -> search == null || String.join(" ", change.time(), change.who(), change.what(), change.on(), change.result(), change.client()).contains(search))
+.limit(limit);
+return nodes.isPresent() && nodes.get().isCluster() ? nodes.get().read(selection)
+: new AuditAnswer(selection.apply(AuditLog.last(log.folder(), search == null ? limit : Integer.MAX_VALUE).stream()).toList(), List.of());
     }
 }

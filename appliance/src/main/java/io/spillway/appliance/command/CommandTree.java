@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 
 import io.spillway.cli.access.AccountCommand;
 import io.spillway.cli.access.AdminKeyCommand;
+import io.spillway.cli.access.AuditLogCommand;
 import io.spillway.cli.access.IdentityCommand;
 import io.spillway.cli.access.KeyCommand;
 import io.spillway.cli.access.MasterKeyCommand;
@@ -132,7 +133,8 @@ final class CommandTree {
                             new Branch("master", MasterKeyCommand::new)))),
             new HelpSection("Machines", List.of(
                     new Branch("cluster", ClusterCommand::new,
-                            new Branch("recover", RecoverCommand::new),
+                            new Branch("audit", AuditLogCommand::new),
+new Branch("recover", RecoverCommand::new),
                             new Branch("stats", StatsCommand::new),
                             new Branch("upgrade", UpgradeCommand::new)),
                     new Branch("node", NodeCommand::new,

@@ -12,11 +12,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import io.spillway.admin.AuditAnswer;
 import io.spillway.appliance.log.LineEncoder.Line;
@@ -28,11 +31,11 @@ public final class AuditLog {
     static final String NAME = "spillway.audit";
     static final String FILE = "audit.log";
     private static final Logger LOG = LoggerFactory.getLogger(NAME);
-    /** Some hundred lines. */
-    private static final int TAIL_BYTES = 128 << 10;
+    private static final int TAIL_BYTES = AuditReplica.MAX_CHARACTERS;
+    private static final AtomicLong LAST_MILLIS = new AtomicLong();
     /** A named value: {@code who=anna} in text, {@code "who":"anna"} in JSON. */
     private static final Pattern VALUE = Pattern
-            .compile("\"?([a-zA-Z.]+)\"?[=:](\"(?:[^\"\\\\]|\\\\.)*+\"|[^\\s,}]+)");
+            .compile("\"?([a-zA-Z][a-zA-Z0-9.]*)\"?[=:](\"(?:[^\"\\\\]|\\\\.)*+\"|(?<==)\\S+|[^\\s,}]+)");
 
     private AuditLog() {}
 
@@ -51,15 +54,22 @@ public final class AuditLog {
     }
 
     /**
-     * Writes a line.
+     * Writes a line, and returns it as {@link #last} will read it.
      *
      * @param who the name of the administration key
      * @param what method and route
      * @param on what was changed, by name, and its new limits; never a secret
      * @param status of the answer
      */
-    public static void write(String who, String what, Map<String, String> on, int status, String client) {
-        LOG.info("change", new Change(who, what, on, status, client));
+    public static AuditAnswer.Change write(String who, String what, Map<String, String> on, int status, String client) {
+        var logger = (ch.qos.logback.classic.Logger) LOG;
+var event = new LoggingEvent(NAME, logger, Level.INFO, "change", null, new Object[]{new Change(who, what, on, status, client)});
+// Replicas take equal lines for one, so no two share a millisecond. A clock that was set back is followed.
+event.setTimeStamp(LAST_MILLIS.accumulateAndGet(event.getTimeStamp(), (last, now) -> now > last || now < last - 1000 ? now : last + 1));
+if (logger.isInfoEnabled()) {
+logger.callAppenders(event);
+}
+return read(new String(new LineEncoder(false).encode(event), StandardCharsets.UTF_8)).orElseThrow();
     }
 
     /**
@@ -69,7 +79,7 @@ public final class AuditLog {
     public static List<AuditAnswer.Change> last(Path folder, int most) throws IOException {
         List<AuditAnswer.Change> changes = new ArrayList<>();
         for (String file : List.of(FILE, FILE + ".1")) {
-            if (changes.size() < most && Files.exists(folder.resolve(file))) {
+            if (changes.size() < most && Files.isRegularFile(folder.resolve(file))) {
                 tail(folder.resolve(file)).lines().toList().reversed().stream().map(AuditLog::read)
                         .flatMap(Optional::stream).limit(most - changes.size()).forEach(changes::add);
             }
@@ -77,17 +87,17 @@ public final class AuditLog {
         return changes;
     }
 
-    /** The last lines of a file, without the one that the reading began in. */
+    /** The last complete lines of a file. */
     private static String tail(Path file) throws IOException {
         try (SeekableByteChannel channel = Files.newByteChannel(file)) {
             long begin = Math.max(0, channel.size() - TAIL_BYTES);
-            ByteBuffer bytes = ByteBuffer.allocate(TAIL_BYTES);
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(TAIL_BYTES, channel.size()));
             channel.position(begin);
             while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
                 // One read may bring less than there is.
             }
             String text = StandardCharsets.UTF_8.decode(bytes.flip()).toString();
-            return begin == 0 ? text : text.substring(text.indexOf('\n') + 1);
+            return text.substring(begin == 0 ? 0 : text.indexOf('\n') + 1, text.lastIndexOf('\n') + 1);
         }
     }
 
@@ -109,7 +119,7 @@ public final class AuditLog {
         return Optional.of(new AuditAnswer.Change(values.getOrDefault("time", line.split(" ", 2)[0]),
                 values.getOrDefault("who", ""), values.getOrDefault("what", ""), on,
                 values.getOrDefault("result", "") + " (" + values.getOrDefault("status", "") + ")",
-                values.getOrDefault("client", "")));
+                values.getOrDefault("client", ""), null));
     }
 
     private record Change(String who, String what, Map<String, String> on, int status, String client) implements Line {

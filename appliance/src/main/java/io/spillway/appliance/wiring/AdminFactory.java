@@ -68,9 +68,15 @@ final class AdminFactory {
     }
 
     @Singleton
+ClusterAudit audit(ClusterMembership membership, DataDirectory directory) {
+return new ClusterAudit(membership, configuration.log(), directory.path());
+}
+
+@Singleton
     AdminServer server(ApplicationContext context, ClusterMembership membership) throws StartException {
         AdminConfiguration admin = configuration.admin();
-        ClusterAudit.serve(membership, configuration.log());
+// Other nodes call it before this one has had a request.
+var _ = context.getBean(ClusterAudit.class);
         try {
             AdminServer server = shutdown.add("admin port", AdminServer.start(context, admin));
             membership.forwarding().administeredBy(server.administration());

@@ -5,7 +5,9 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Map;
 
+import io.micronaut.context.BeanProvider;
 import io.micronaut.context.annotation.Factory;
+import io.spillway.appliance.admin.ClusterAudit;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.log.AuditLog;
 import io.spillway.appliance.metrics.Metrics;
@@ -60,7 +62,7 @@ final class IdentityFactory {
     }
 
     @Singleton
-    IamService iam(Authenticator authenticator, SingleSignOn providers, Metrics metrics) {
+    IamService iam(Authenticator authenticator, SingleSignOn providers, Metrics metrics, BeanProvider<ClusterAudit> audit) {
         return new IamService(store, authenticator, providers, new IamService.Observer() {
             @Override
             public boolean canAudit() {
@@ -69,7 +71,7 @@ final class IdentityFactory {
 
             @Override
             public void changed(String who, String action, Map<String, String> subject, String client) {
-                AuditLog.write(who, action, subject, 200, client);
+                audit.get().replicate(AuditLog.write(who, action, subject, 200, client));
             }
 
             @Override

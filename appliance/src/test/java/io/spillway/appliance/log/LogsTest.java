@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.OutputStreamAppender;
+import io.spillway.admin.AuditAnswer;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
@@ -32,6 +34,8 @@ import io.spillway.gateway.s3.operation.S3Operation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -160,4 +164,19 @@ class LogsTest {
                 Optional.of(new ObjectKey("secret-plan.txt")), status, failure, 5000, 0, Duration.ofNanos(12_345_678),
                 new InetSocketAddress(InetAddress.ofLiteral("10.0.0.7"), 5555), Optional.empty());
     }
+
+@ParameterizedTest
+@ValueSource(strings = {"text", "json"})
+void anAuditEntryIsReadBackAsItWasReplicated(String form) throws Exception {
+List<AuditAnswer.Change> written = new ArrayList<>();
+Path logs = folder.resolve("audit-" + form);
+try (Logs _ = open("log.format=" + form, "log.folder=" + logs)) {
+for (int i = 0; i < 20; i++) {
+written.addFirst(AuditLog.write("anna", "POST /v1/x", new TreeMap<>(Map.of("key", "a,who:boss", "prefix", "\t\n\"", "sha256", "00")), 200, "::1"));
+}
+}
+assertThat(AuditLog.last(logs, 100)).isEqualTo(written).doesNotHaveDuplicates();
+assertThat(written.getFirst().who()).isEqualTo("anna");
+assertThat(written.getFirst().on()).isEqualTo("key a,who:boss, prefix \\t\\n\", sha256 00");
+}
 }

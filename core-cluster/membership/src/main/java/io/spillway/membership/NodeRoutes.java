@@ -114,7 +114,7 @@ public final class NodeRoutes {
                 })).flatMap(Optional::stream).toList();
     }
 
-    List<NodeId> otherNodes() {
+    public List<NodeId> otherNodes() {
         return otherMembers().map(member -> GroupMember.nodeOf(member.name())).toList();
     }
 

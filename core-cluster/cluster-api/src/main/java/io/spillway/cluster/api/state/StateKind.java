@@ -158,6 +158,7 @@ public enum StateKind {
             localFiles("logs", "salvage", "lost-objects.jsonl", "*site-certificates.jsonl", "*site-drills.jsonl",
                     "moved-today"),
             Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
+    CLUSTER_AUDIT("each node's copy of the cluster's audit log", localFiles("cluster-audit"), Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
     ALLOWED_FOLDERS("folders allowed for imports and exports", localFiles("import.folders", "export.folders"), Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
     READ_ONLY_VIEW("mark of a read-only view", localFiles("read-only"), Secrecy.PLAIN, Restore.NOT_BACKED_UP, Site.LOCAL),
     READ_CACHE("read cache", localFiles("cache"), Secrecy.PRIVATE, Restore.NOT_BACKED_UP, Site.LOCAL),
