@@ -31,7 +31,7 @@
 </td>
 <td data-name="Active keys">
 @for(var key : user.activeKeys())
-<div><code>${key}</code> @if(visit.may("operator"))<button class="quiet danger" hx-post="${view.path(user)}/keys/${key}/delete" hx-confirm="Delete ${key}? Clients that use it lose access at once.">Delete key</button>@endif</div>
+<div><code>${key}</code> @if(visit.may("operator"))<button class="quiet danger" hx-post="${view.path(user)}/keys/${key}/delete" hx-confirm="Delete ${key}? Clients that use it lose access at once.">Delete key</button> <a href="/settings/keys/${key}/trace">Trace</a>@endif</div>
 @endfor
 @if(visit.may("operator"))<button class="quiet" hx-post="${view.path(user)}/keys">Create key</button>@endif
 </td>

@@ -24,6 +24,7 @@
 <button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/enable" hx-target="#answer">Enable</button>
 @endif
 <button class="quiet" hx-post="/settings/keys/${key.accessKeyId()}/delete" hx-confirm="Delete this key? Clients that use it lose access at once." hx-target="#answer">Delete permanently</button>
+<a href="/settings/keys/${key.accessKeyId()}/trace">Leaked? Trace and revoke</a>
 </div></details>
 @endif
 </td></tr>

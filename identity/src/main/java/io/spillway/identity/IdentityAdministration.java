@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.access.Lineage;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.name.AccountName;
@@ -15,6 +16,7 @@ import io.spillway.identity.store.BuiltInPolicies;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
+
 /** What an operator can see and revoke in every account, without a key of that account. */
 public final class IdentityAdministration {
     private final EntityStore store;
@@ -57,7 +59,7 @@ public final class IdentityAdministration {
             for (Entity entity : account.entities().values()) {
                 if (account.arn(entity).equals(arn)) {
                     Entity revoked = revoked(entity);
-                    if (!store.put(account, revoked)) {
+                    if (!store.put(account, revoked, Lineage.NONE, entity.created())) {
                         throw new IamException(Code.UNAVAILABLE, "the account was changed at the same time; try again");
                     }
                     return summary(account, revoked);

@@ -1,5 +1,6 @@
 package io.spillway.admin.call;
 
+import java.time.Instant;
 import java.util.Map;
 
 import io.spillway.admin.AdminKeyAnswer;
@@ -8,6 +9,7 @@ import io.spillway.admin.Call;
 import io.spillway.admin.IdentityAnswer;
 import io.spillway.admin.KeyAnswer;
 import io.spillway.admin.KeyAnswer.NewKeyAnswer;
+import io.spillway.admin.KeyTraceAnswer;
 import io.spillway.admin.RecoveryAnswer;
 import io.spillway.admin.RecoveryAnswer.MasterKeyAnswer;
 
@@ -90,4 +92,12 @@ public final class AccessCalls {
     public static Call<MasterKeyAnswer> rotateMasterKey() {
         return Call.post(MasterKeyAnswer.class, "/v1/master-key/renewals");
     }
+
+public static Call<KeyTraceAnswer> traceKey(String id, Instant since) {
+return Call.get(KeyTraceAnswer.class, "/v1/keys/%s/trace", id).with(Map.of("since", since.toString()));
+}
+
+public static Call<KeyTraceAnswer> revokeKey(String id, Instant since) {
+return Call.post(KeyTraceAnswer.class, "/v1/keys/%s/revoke", id).with(Map.of("since", since.toString()));
+}
 }

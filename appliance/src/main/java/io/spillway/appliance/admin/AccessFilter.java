@@ -58,7 +58,7 @@ public final class AccessFilter implements Ordered {
             "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
             "arn", "transfer", "source", "destination", "folder", "folders", "keys", "rate", "sha256", "on", "object",
             "maxFunctions",
-            "maxModuleBytes", "maxRunMillis", "kind", "action", "bytesPerSecond");
+            "maxModuleBytes", "maxRunMillis", "kind", "action", "bytesPerSecond", "since");
     private static final int LONGEST_PATH = 200;
     /** Holds any object key whole. */
     private static final int LONGEST = 1024;

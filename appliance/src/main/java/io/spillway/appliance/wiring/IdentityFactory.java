@@ -19,6 +19,7 @@ import io.spillway.identity.IdentityAdministration;
 import io.spillway.identity.action.IamService;
 import io.spillway.identity.credential.Authenticator;
 import io.spillway.identity.credential.ShareLinks;
+import io.spillway.identity.leak.LeakedKeys;
 import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.identity.store.EntityStore;
 import io.spillway.keys.MasterKey;
@@ -53,6 +54,11 @@ final class IdentityFactory {
     }
 
     @Singleton
+LeakedKeys leakedKeys(SealedAccessKeys keys, ClusterNode cluster) {
+return new LeakedKeys(store, keys, cluster.directory(), random, clock);
+}
+
+@Singleton
     SingleSignOn singleSignOn(Configuration configuration, MasterKey master) throws StartException {
         try {
             return new SingleSignOn(configuration.sso(), master, clock);

@@ -53,7 +53,7 @@ public final class AdminFixture {
                 ports.keys(), ports.generator(),
                 ports.quotas(), ports.clock(), facts, configuration, keys,
                 AdminServer.ConnectionRules.of(configuration, timeout), ports.metrics(),
-                tier.credentials(), tier.identities(), tier.providers(), tier.targets(), tier.evacuations(),
+                tier.credentials(), tier.identities(), tier.leaks(), tier.providers(), tier.targets(), tier.evacuations(),
                 tier.policies(), tier.records(), tier.plans(), tier.runs(),
                 tier.backups(), tier.recalls(), tier.history(), tier.engine(), tier.moves(), tier.census(),
                 tier.bills(), tier.insights(), tier.keys(), tier.encryption(), tier.webhooks(), tier.alerts(),

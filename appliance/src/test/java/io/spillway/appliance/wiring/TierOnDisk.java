@@ -75,6 +75,7 @@ import io.spillway.functions.registry.FunctionCatalog;
 import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.identity.IdentityAdministration;
 import io.spillway.identity.credential.Authenticator;
+import io.spillway.identity.leak.LeakedKeys;
 import io.spillway.identity.sso.SingleSignOn;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
@@ -229,7 +230,7 @@ public final class TierOnDisk implements AutoCloseable {
     /** What the administration's routes ask. */
     public Tier routes() {
         return new Tier(cluster.readNotes(), this::idleTriggers, cluster.store(), beans.getBean(SealedFunctions.class),
-                beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
+                beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class), beans.getBean(LeakedKeys.class),
                 beans.getBean(SingleSignOn.class), beans.getBean(TargetAdministration.class),
                 beans.getBean(Evacuations.class),
                 beans.getBean(PolicyRegistry.class), beans.getBean(PolicyRecords.class),
@@ -248,7 +249,7 @@ public final class TierOnDisk implements AutoCloseable {
     /** What the routes of the tier ask. */
     public record Tier(ReadNotes reads, Supplier<FunctionTriggers> triggers, ObjectStore store,
             SealedFunctions functions,
-            Authenticator credentials, IdentityAdministration identities, SingleSignOn providers,
+            Authenticator credentials, IdentityAdministration identities, LeakedKeys leaks, SingleSignOn providers,
             TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
             PolicyRecords records,
             PolicyPlans plans, PolicyScheduler runs, BackupScheduler backups,

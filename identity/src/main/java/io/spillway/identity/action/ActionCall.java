@@ -18,6 +18,7 @@ import io.spillway.identity.store.BuiltInPolicies;
 import io.spillway.identity.store.Entity;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
+
 /**
  * One attempt at an IAM action, on a snapshot of the caller's account. Looking up the action's resource authorises the call, and the
  * change is stored only after the action has returned.
@@ -136,7 +137,7 @@ final class ActionCall {
         Entity capped = entity.details() instanceof Entity.Role role
                 ? entity.with(role.withAccess(Authenticator.weaker(role.access(), access())))
                 : entity;
-        change = store -> store.put(account, capped);
+        change = store -> store.put(account, capped, caller.key().principal().lineage(now), now);
         return NO_RESULT;
     }
 

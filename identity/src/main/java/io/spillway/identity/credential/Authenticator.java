@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.access.Lineage;
 import io.spillway.cluster.api.account.AccessKeys;
 import io.spillway.cluster.api.account.IamApi;
 import io.spillway.cluster.api.account.IamException;
@@ -23,10 +24,12 @@ import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.identity.store.AccountEntities;
 import io.spillway.identity.store.Entity;
+import io.spillway.identity.store.EntityAuthors;
 import io.spillway.identity.store.EntityKind;
 import io.spillway.identity.store.EntityStore;
 import io.spillway.identity.store.StoredJson;
 import io.spillway.policy.access.AccessPolicy;
+
 /**
  * Resolves the credentials of a request: an account's key, an IAM user's key, or a session. Keys, roles and policies are looked up
  * on every request, behind a read barrier, so a revocation holds on all nodes at once.
@@ -50,7 +53,12 @@ public final class Authenticator implements AccessKeys {
             return new Secret(entity.role().secret());
         }
 
-        /** Changes with the secret, so that revoking a role's sessions also ends those chained from them. */
+        /** The authors of the trust policy decide who gets a session. */
+Lineage origin() {
+return account.authors(entity).origin(EntityAuthors.Part.TRUST, entity.created());
+}
+
+/** Changes with the secret, so that revoking a role's sessions also ends those chained from them. */
         String source() {
             return account.name() + "/" + entity.id() + "/" + SessionToken.hmac(secret(), "source").substring(0, 12);
         }
@@ -181,14 +189,15 @@ public final class Authenticator implements AccessKeys {
         Entity owner = found.get().owner();
         Secret secret = new Secret(found.get().key().secret());
         var rights = new KeyRights(found.get().key().access(), Optional.empty(), "");
-        if (owner.kind() == EntityKind.ROOT) {
-            return Optional.of(account(new AccessKey(id, secret, account.name(), rights), Optional.empty()));
+        Lineage origin = account.authors(owner).origin(EntityAuthors.Part.key(id), found.get().key().created());
+if (owner.kind() == EntityKind.ROOT) {
+            return Optional.of(account(new AccessKey(id, secret, account.name(), rights, Identity.ACCOUNT, origin), Optional.empty()));
         }
         String arn = account.arn(owner);
         Map<String, List<String>> keys = conditionKeys(account, owner, "User", owner.id());
 
         var identity = new Identity.Iam(List.of(arn), ParsedPolicies.of(account, owner), Optional.empty(), keys);
-        return Optional.of(new Caller(new AccessKey(id, secret, account.name(), rights, identity), arn, owner.id(),
+        return Optional.of(new Caller(new AccessKey(id, secret, account.name(), rights, identity, origin), arn, owner.id(),
                 Optional.of(owner), Optional.empty(), Optional.empty(), List.of(id)));
     }
 
@@ -211,7 +220,7 @@ public final class Authenticator implements AccessKeys {
         SessionClaims said = verify(id, text, token, key.secret());
         var claims = new SessionClaims(id, said.issued(), said.expires(), "", List.of(), "", List.of(), Map.of());
         return new Caller(
-                new AccessKey(key.id(), token.secretKey(key.secret()), key.account(), key.rights(), key.identity()),
+                new AccessKey(key.id(), token.secretKey(key.secret()), key.account(), key.rights(), key.identity(), key.origin()),
                 parent.arn(), parent.userId(), parent.user(), parent.keyEnd(), Optional.of(claims), parent.sources());
     }
 
@@ -237,11 +246,15 @@ public final class Authenticator implements AccessKeys {
     private Caller roleSession(OwnedRole role, SessionClaims claims, SessionToken token) throws IamException {
         KeyRights.Access access = role.entity.role().access();
         Optional<Caller> origin = Optional.empty();
+Lineage lineage = role.origin();
         for (String source : claims.sources()) {
             if (isRole(source)) {
-                access = weaker(access, role(source).entity.role().access());
+                OwnedRole chained = role(source);
+access = weaker(access, chained.entity.role().access());
+lineage = lineage.and(chained.origin());
             } else {
                 origin = Optional.of(longTerm(source).orElseThrow(Authenticator::invalid));
+lineage = lineage.and(origin.get().key().principal().lineage(clock.instant().getEpochSecond()));
             }
         }
         KeyRights cap = origin.map(caller -> caller.key().rights()).orElse(KeyRights.ALL);
@@ -253,7 +266,7 @@ public final class Authenticator implements AccessKeys {
         var identity = new Identity.Iam(List.of(role.account.arn(role.entity), arn),
                 ParsedPolicies.of(role.account, role.entity), sessionPolicies(role.account, claims), keys);
         var key = new AccessKey(claims.id(), token.secretKey(role.secret()), role.account.name(),
-                new KeyRights(weaker(access, cap.access()), cap.container(), cap.prefix()), identity);
+                new KeyRights(weaker(access, cap.access()), cap.container(), cap.prefix()), identity, lineage);
         return new Caller(key, arn, userId, Optional.empty(), origin.flatMap(Caller::keyEnd), Optional.of(claims),
                 Stream.concat(claims.sources().stream(), Stream.of(token.issuer())).distinct().toList());
     }

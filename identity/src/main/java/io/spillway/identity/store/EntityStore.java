@@ -1,20 +1,22 @@
 package io.spillway.identity.store;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 import io.spillway.cluster.account.SealedIdentities;
+import io.spillway.cluster.api.access.Authorship;
+import io.spillway.cluster.api.access.Lineage;
 import io.spillway.cluster.api.account.IamException;
 import io.spillway.cluster.api.account.IamException.Code;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+
 /** The IAM entities of all accounts. They are loaded on first use, and an account is loaded again when it has changed. */
 public final class EntityStore {
     private static final int MAX_ACCOUNT_BYTES = 2 << 20;
@@ -22,6 +24,8 @@ public final class EntityStore {
     private static final int MAX_TOTAL_BYTES = 8 << 20;
     /** Deactivating a key adds a byte, and must work at the limits. */
     private static final int MINOR_GROWTH = 16;
+/** With the largest entity, it fits one log entry. */
+private static final int MAX_AUTHORS_BYTES = 20 << 10;
 
     private final SealedIdentities documents;
     private volatile Snapshot snapshot = new Snapshot(new Object(), Map.of(), Map.of(), Set.of());
@@ -61,7 +65,7 @@ public final class EntityStore {
             throw damaged();
         }
         AccountEntities known = now.accounts.get(name);
-        return known == null ? new AccountEntities(name, "", Map.of(), 0) : known;
+        return known == null ? new AccountEntities(name, "", Map.of(), Map.of(), 0) : known;
     }
 
     /** Call it before reporting that a key or entity does not exist: a damaged account may have it. */
@@ -86,33 +90,73 @@ public final class EntityStore {
     }
 
     /** Adds or replaces an entity; false if the account has changed since this snapshot of it. */
-    public boolean put(AccountEntities account, Entity entity) throws IamException {
+    public boolean put(AccountEntities account, Entity entity, Lineage author, long now) throws IamException {
         String document = StoredJson.encode(entity);
         int growth = bytes(document) - account.byId(entity.id()).map(old -> bytes(StoredJson.encode(old))).orElse(0);
         boolean revokes = growth <= MINOR_GROWTH
                 && account.byId(entity.id()).filter(old -> !old.keys().equals(entity.keys())).isPresent();
-        if (growth > 0 && !revokes) {
-            requireRoom("one entity", bytes(document), SealedIdentities.MAX_DOCUMENT_BYTES);
-            requireRoom("one account", account.bytes() + growth, MAX_ACCOUNT_BYTES);
-            requireRoom("all accounts", accounts().stream().mapToLong(AccountEntities::bytes).sum() + growth,
-                    MAX_TOTAL_BYTES);
-        }
-        return write(account, entity.id(), document);
-    }
+        EntityAuthors former = account.authors(entity);
+EntityAuthors authors = documents.recordsAuthors() ? former.after(account.byId(entity.id()), entity, author, now) : former;
+int authorBytes = bytes(authors.encode());
+int totalGrowth = growth + authorBytes - bytes(former.encode());
+try {
+if (totalGrowth > 0) {
+requireRoom("one entity", bytes(document), SealedIdentities.MAX_DOCUMENT_BYTES);
+requireRoom("one account", account.bytes() + totalGrowth, MAX_ACCOUNT_BYTES);
+requireRoom("all accounts", accounts().stream().mapToLong(AccountEntities::bytes).sum() + totalGrowth, MAX_TOTAL_BYTES);
+}
+} catch (IamException full) {
+if (growth > 0 && !revokes) {
+throw full;
+}
+authorBytes = Integer.MAX_VALUE;
+}
+if (authorBytes > MAX_AUTHORS_BYTES) {
+authors = former.after(account.byId(entity.id()), entity, Lineage.of(Lineage.UNKNOWN, now), now);
+}
+return write(account, rows(entity.id(), document, authors));
+}
 
-    /** Removes an entity; false if the account has changed since this snapshot of it. */
-    public boolean remove(AccountEntities account, Entity entity) throws IamException {
-        return write(account, entity.id(), "");
-    }
+/** Removes an entity; false if the account has changed since this snapshot of it. */
+public boolean remove(AccountEntities account, Entity entity) throws IamException {
+return write(account, rows(entity.id(), "", EntityAuthors.NONE));
+}
 
-    private boolean write(AccountEntities account, String id, String document) throws IamException {
-        Optional<String> primary = documents.primaryElsewhere(account.name());
+/**
+ * Stores what is left of an account after a revocation, regardless of the limits; false if the account has changed since this snapshot.
+ *
+ * @param authors of the entities that have changed
+ */
+public boolean reduce(AccountEntities account, Map<String, Entity> left, Map<String, EntityAuthors> authors) throws IamException {
+Map<String, String> rows = new LinkedHashMap<>();
+account.entities().forEach((id, before) -> {
+Entity after = left.get(id);
+if (after == null) {
+rows.putAll(rows(id, "", EntityAuthors.NONE));
+} else if (!after.equals(before)) {
+rows.putAll(rows(id, StoredJson.encode(after), authors.getOrDefault(id, account.authors(before))));
+}
+});
+return rows.isEmpty() || write(account, rows);
+}
+
+/** The entity comes first: if a large revocation is interrupted, what is left still has its record. */
+private Map<String, String> rows(String id, String document, EntityAuthors authors) {
+Map<String, String> rows = new LinkedHashMap<>(Map.of(id, document));
+if (documents.recordsAuthors()) {
+rows.put(id + Authorship.SUFFIX, authors.encode());
+}
+return rows;
+}
+
+private boolean write(AccountEntities account, Map<String, String> rows) throws IamException {
+Optional<String> primary = documents.primaryElsewhere(account.name());
         if (primary.isPresent()) {
             throw new IamException(Code.ACCESS_DENIED,
                     "This site is a standby; make the change at site " + primary.get() + ".");
         }
         try {
-            return documents.write(account.name(), account.revision(), Map.of(id, document));
+            return documents.write(account.name(), account.revision(), rows);
         } catch (ObjectStoreException.UpgradeUnfinished e) {
             throw new IamException(Code.INVALID_ACTION, String.valueOf(e.getMessage()));
         } catch (ObjectStoreException e) {
@@ -146,7 +190,7 @@ public final class EntityStore {
                 AccountEntities known = snapshot.accounts.get(name);
                 AccountEntities account = known != null && known.revision().equals(revision)
                         ? known
-                        : documents.intactDocuments(name).map(stored -> decode(name, revision, stored.values()))
+                        : documents.intactDocuments(name).map(stored -> decode(name, revision, stored))
                                 .orElse(null);
                 if (account == null) {
                     damaged.add(name);
@@ -162,10 +206,16 @@ public final class EntityStore {
         return snapshot;
     }
 
-    private static AccountEntities decode(AccountName name, String revision, Collection<String> stored) {
-        return new AccountEntities(name, revision,
-                stored.stream().map(json -> StoredJson.decode(json, Entity.class))
-                        .collect(Collectors.toMap(Entity::id, entity -> entity)),
-                stored.stream().mapToLong(EntityStore::bytes).sum());
+    private static AccountEntities decode(AccountName name, String revision, Map<String, String> stored) {
+Map<String, Entity> entities = new HashMap<>();
+Map<String, EntityAuthors> authors = new HashMap<>();
+stored.forEach((id, text) -> {
+if (id.endsWith(Authorship.SUFFIX)) {
+authors.put(id.replace(Authorship.SUFFIX, ""), EntityAuthors.decode(text));
+} else {
+entities.put(id, StoredJson.decode(text, Entity.class));
+}
+});
+return new AccountEntities(name, revision, entities, authors, stored.values().stream().mapToLong(EntityStore::bytes).sum());
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.access.Authorship;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -176,7 +177,7 @@ public final class SealedIdentities implements SecretStore {
         return isSupported()
                 ? Optional.of(revisions().keySet().stream().filter(accounts)
                         .collect(Collectors.toMap(AccountName::value,
-                                account -> intactDocuments(account).orElse(WITHHELD))))
+                                account -> intactDocuments(account).map(SealedIdentities::withoutAuthors).orElse(WITHHELD))))
                 : Optional.empty();
     }
 
@@ -212,7 +213,17 @@ public final class SealedIdentities implements SecretStore {
         }
     }
 
-    private boolean isSupported() {
+    /** A standby below format level 25 would take these records for entities. */
+private static Map<String, String> withoutAuthors(Map<String, String> documents) {
+documents.keySet().removeIf(id -> id.endsWith(Authorship.SUFFIX));
+return documents;
+}
+
+public boolean recordsAuthors() {
+return directory.levels().current().isAtLeast(FormatLevel.V25);
+}
+
+private boolean isSupported() {
         return directory.levels().current().isAtLeast(FormatLevel.V24);
     }
 

@@ -1,9 +1,13 @@
 package io.spillway.cluster.store;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.Authorship;
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Namespaces;
@@ -203,8 +207,18 @@ abstract class ClusterContainers implements Containers {
     @Override
     public void configure(RequestContext context, ContainerName name, String kind, Optional<String> document)
             throws ObjectStoreException {
-        directory.documents().setDocument(access.enter(context, Action.CONFIGURE_CONTAINER, name).ref(), kind,
-                document);
+        ContainerRef bucket = access.enter(context, Action.CONFIGURE_CONTAINER, name).ref();
+if (Authorship.BUCKET_KINDS.contains(kind) && directory.levels().current().isAtLeast(FormatLevel.V25)
+&& context.principal() instanceof RequestContext.Principal.AccountPrincipal caller) {
+Map<String, String> stored = directory.documents().documents(bucket);
+if (!document.equals(Optional.ofNullable(stored.get(kind)))) {
+long now = node.clock().instant().getEpochSecond();
+Authorship former = stored.containsKey(kind) ? Authorship.of(stored, kind, now) : Authorship.NONE;
+directory.documents().setDocument(bucket, kind, document, former.rewritten(document.orElse(""), caller.lineage(now)));
+return;
+}
+}
+directory.documents().setDocument(bucket, kind, document);
     }
 
     @Override

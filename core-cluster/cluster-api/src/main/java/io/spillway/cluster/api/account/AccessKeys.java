@@ -3,6 +3,7 @@ package io.spillway.cluster.api.account;
 import java.util.Optional;
 
 import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.access.Lineage;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.RequestContext.Principal;
@@ -30,7 +31,12 @@ public interface AccessKeys {
     }
 
     /** A key pair with which requests of an account are signed. */
-    record AccessKey(String id, Secret secret, AccountName account, KeyRights rights, Identity identity) {
+    record AccessKey(String id, Secret secret, AccountName account, KeyRights rights, Identity identity, Lineage origin) {
+/** A key that no other key has created. */
+public AccessKey(String id, Secret secret, AccountName account, KeyRights rights, Identity identity) {
+this(id, secret, account, rights, identity, Lineage.NONE);
+}
+
         /** A key of the account itself. */
         public AccessKey(String id, Secret secret, AccountName account, KeyRights rights) {
             this(id, secret, account, rights, Identity.ACCOUNT);
@@ -43,12 +49,12 @@ public interface AccessKeys {
 
         /** Who sends a request that this key has signed. */
         public Principal.AccountPrincipal principal() {
-            return new Principal.AccountPrincipal(account, id, rights, identity);
+            return new Principal.AccountPrincipal(account, id, rights, identity, origin);
         }
 
         /** The same key with other rights. */
         public AccessKey with(KeyRights other) {
-            return new AccessKey(id, secret, account, other, identity);
+            return new AccessKey(id, secret, account, other, identity, origin);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import io.spillway.cluster.api.access.AccessRequest;
 import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.access.Identity;
+import io.spillway.cluster.api.access.Lineage;
 import io.spillway.cluster.api.name.AccountName;
 
 /**
@@ -51,7 +52,7 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
     public sealed interface Principal {
         /** A client whose signature by a key of this account was verified. */
         record AccountPrincipal(AccountName account, String accessKeyId, KeyRights rights,
-                Identity identity) implements Principal {
+                Identity identity, Lineage origin) implements Principal {
             /** An unsigned request. Its account only names it in logs and limits, and gives it no permission. */
             public static final AccountPrincipal ANONYMOUS = new AccountPrincipal(new AccountName("anonymous.request"),
                     "anonymous", KeyRights.ALL, Identity.ANONYMOUS);
@@ -60,7 +61,16 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
                 this(account, accessKeyId, rights, Identity.ACCOUNT);
             }
 
-            public boolean isAnonymous() {
+            public AccountPrincipal(AccountName account, String accessKeyId, KeyRights rights, Identity identity) {
+this(account, accessKeyId, rights, identity, Lineage.NONE);
+}
+
+/** The keys behind a change that this caller makes now: its own, and those that it comes from. */
+public Lineage lineage(long now) {
+return origin.and(Lineage.of(accessKeyId, now));
+}
+
+public boolean isAnonymous() {
                 return identity instanceof Identity.Anonymous;
             }
         }

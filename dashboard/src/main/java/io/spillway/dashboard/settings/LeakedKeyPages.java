@@ -1,0 +1,57 @@
+package io.spillway.dashboard.settings;
+
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.Map;
+
+import gg.jte.generated.precompiled.settings.JteleakFindingsGenerated;
+import gg.jte.generated.precompiled.settings.JteleakGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Body;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.KeyTraceAnswer;
+import io.spillway.admin.call.AccessCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Visit;
+
+/** Shows what comes from a key, and revokes it. */
+@Controller("/settings/keys/{id}")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class LeakedKeyPages {
+@Get("/trace")
+HttpResponse<String> trace(HttpRequest<?> request, @PathVariable String id) throws UnreachableException, RefusedException {
+Visit visit = PageAccess.visit(request);
+String since = request.getParameters().getFirst("since").orElse("");
+KeyTraceAnswer trace = visit.call(AccessCalls.traceKey(id, instant(since)));
+return Visit.show(out -> JteleakGenerated.render(out, null, visit, trace, since));
+}
+
+@Post("/revoke")
+HttpResponse<String> revoke(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form) throws UnreachableException, RefusedException {
+KeyTraceAnswer result = PageAccess.visit(request).call(AccessCalls.revokeKey(id, instant(form.getOrDefault("since", ""))));
+return Visit.show(out -> JteleakFindingsGenerated.render(out, null, result, "The key and its sessions no longer work."));
+}
+
+private static Instant instant(String text) throws RefusedException {
+try {
+return text.isEmpty() ? Instant.EPOCH : LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
+} catch (DateTimeParseException _) {
+throw new RefusedException("\"" + text + "\" is not a time; write it like 2026-12-24T18:00");
+}
+}
+}
