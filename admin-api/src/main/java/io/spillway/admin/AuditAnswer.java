@@ -14,5 +14,6 @@ import org.jspecify.annotations.Nullable;
 public record AuditAnswer(List<Change> changes, @Nullable List<String> unreadNodes) {
     /** Who asked for what, on what, and with which result; all as the log has it. In a cluster, {@code node} recorded it. */
     @Serdeable
-    public record Change(String time, String who, String what, String on, String result, String client, @Nullable String node) {}
+    public record Change(String time, String who, String what, String on, String result, String client,
+            @Nullable String node) {}
 }

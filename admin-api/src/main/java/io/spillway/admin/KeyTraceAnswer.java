@@ -14,21 +14,21 @@ import io.micronaut.serde.annotation.Serdeable;
  */
 @Serdeable
 public record KeyTraceAnswer(String accessKeyId, List<KeyFinding> findings, String notTraced) {
-/**
- * @param state revocable, revoked, review (it cannot be undone safely) or unknown (its author is not recorded)
- * @param subject the ARN of an IAM entity or a bucket
- * @param document the policy or ACL before the revocation, or the empty text
- */
-@Serdeable
-public record KeyFinding(String state, String subject, String what, String document) {}
+    /**
+     * @param state revocable, revoked, review (it cannot be undone safely) or unknown (its author is not recorded)
+     * @param subject the ARN of an IAM entity or a bucket
+     * @param document the policy or ACL before the revocation, or the empty text
+     */
+    @Serdeable
+    public record KeyFinding(String state, String subject, String what, String document) {}
 
-/** The findings under headings for people. */
-public Map<String, List<KeyFinding>> sections() {
-return findings.stream().collect(Collectors.groupingBy(finding -> switch (finding.state) {
-case "revocable" -> "Revoking the key removes";
-case "revoked" -> "Revoked";
-case "review" -> "NOT revoked, because it cannot be undone safely; review it";
-default -> "NOT revoked, because its author is not recorded; review it";
-}, LinkedHashMap::new, Collectors.toList()));
-}
+    /** The findings under headings for people. */
+    public Map<String, List<KeyFinding>> sections() {
+        return findings.stream().collect(Collectors.groupingBy(finding -> switch (finding.state) {
+            case "revocable" -> "Revoking the key removes";
+            case "revoked" -> "Revoked";
+            case "review" -> "NOT revoked, because it cannot be undone safely; review it";
+            default -> "NOT revoked, because its author is not recorded; review it";
+        }, LinkedHashMap::new, Collectors.toList()));
+    }
 }

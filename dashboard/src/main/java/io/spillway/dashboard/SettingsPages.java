@@ -133,7 +133,7 @@ public class SettingsPages {
     HttpResponse<String> changes(HttpRequest<?> request) throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         String search = request.getParameters().getFirst("search").orElse("").strip();
-AuditAnswer audit = visit.call(ClusterCalls.auditLog(search.isEmpty() ? Map.of() : Map.of("search", search)));
+        AuditAnswer audit = visit.call(ClusterCalls.auditLog(search.isEmpty() ? Map.of() : Map.of("search", search)));
         return Visit.show(out -> JtechangesGenerated.render(out, null, visit, audit, search));
     }
 

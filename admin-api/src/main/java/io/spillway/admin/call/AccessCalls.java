@@ -93,11 +93,11 @@ public final class AccessCalls {
         return Call.post(MasterKeyAnswer.class, "/v1/master-key/renewals");
     }
 
-public static Call<KeyTraceAnswer> traceKey(String id, Instant since) {
-return Call.get(KeyTraceAnswer.class, "/v1/keys/%s/trace", id).with(Map.of("since", since.toString()));
-}
+    public static Call<KeyTraceAnswer> traceKey(String id, Instant since) {
+        return Call.get(KeyTraceAnswer.class, "/v1/keys/%s/trace", id).with(Map.of("since", since.toString()));
+    }
 
-public static Call<KeyTraceAnswer> revokeKey(String id, Instant since) {
-return Call.post(KeyTraceAnswer.class, "/v1/keys/%s/revoke", id).with(Map.of("since", since.toString()));
-}
+    public static Call<KeyTraceAnswer> revokeKey(String id, Instant since) {
+        return Call.post(KeyTraceAnswer.class, "/v1/keys/%s/revoke", id).with(Map.of("since", since.toString()));
+    }
 }

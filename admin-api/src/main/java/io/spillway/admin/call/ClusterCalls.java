@@ -26,8 +26,6 @@ public final class ClusterCalls {
         return Call.get(ConfigurationAnswer.class, "/v1/configuration");
     }
 
-    
-
     public static Call<ClusterAnswer> nodes() {
         return Call.get(ClusterAnswer.class, "/v1/cluster");
     }
@@ -114,8 +112,8 @@ public final class ClusterCalls {
         return Call.delete(CacheAnswer.class, "/v1/cache");
     }
 
-/** @param filter limit, search */
-public static Call<AuditAnswer> auditLog(Map<String, ?> filter) {
-return Call.get(AuditAnswer.class, "/v1/audit").with(filter);
-}
+    /** @param filter limit, search */
+    public static Call<AuditAnswer> auditLog(Map<String, ?> filter) {
+        return Call.get(AuditAnswer.class, "/v1/audit").with(filter);
+    }
 }

@@ -70,14 +70,14 @@ public final class AccessFilter implements Ordered {
     private final Connections connections;
     private final PageAccess pages;
     private final OwnApi own;
-private final Optional<ClusterAudit> cluster;
+    private final Optional<ClusterAudit> cluster;
     /** By the name of the key; callers without a valid token share one. */
     private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
 
     AccessFilter(AdminKeys keys, SingleSignOn logins, AdminConfiguration configuration, Connections connections,
             PageAccess pages,
             OwnApi own, Optional<ClusterAudit> cluster) {
-this.cluster = cluster;
+        this.cluster = cluster;
         this.own = own;
         this.pages = pages;
         this.connections = connections;
@@ -142,7 +142,7 @@ this.cluster = cluster;
     }
 
     @ResponseFilter
-@ExecuteOn(TaskExecutors.BLOCKING)
+    @ExecuteOn(TaskExecutors.BLOCKING)
     void record(HttpRequest<?> request, HttpResponse<?> response) {
         request.getAttribute(CALLER, String.class).ifPresent(caller -> audit(request, caller, response));
     }
@@ -179,7 +179,7 @@ this.cluster = cluster;
             response.getBody().ifPresent(body -> name(body, subject));
         }
         var change = AuditLog.write(caller, route(request), subject, response.code(), own.person(request));
-cluster.ifPresent(nodes -> nodes.replicate(change));
+        cluster.ifPresent(nodes -> nodes.replicate(change));
     }
 
     private static String route(HttpRequest<?> request) {

@@ -39,149 +39,155 @@ import org.slf4j.LoggerFactory;
  * not used, because entries matter most when there is no quorum. Below format level 25, each node has only its own.
  */
 public final class ClusterAudit {
-private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
-private static final String OWN_CHANGES = "/audit/changes";
-private static final String ADD = "/audit/add";
-private static final String FETCH = "/audit/fetch";
-/** What a node tells of its own log below format level 25. */
-private static final int CHANGES = 100;
-/** Ten seconds. */
-private static final int HEARTBEATS_PER_FETCH = 5;
-/** Each may bring a whole replica. */
-private static final int PARALLEL_FETCHES = 8;
-private static final Duration TIMEOUT = Peers.Service.BRIEF;
-/** Whole seconds are written without a fraction, and their Z would sort after one. */
-private static final Comparator<Change> NEWEST_FIRST = Comparator
-.comparing(change -> change.time().replace("Z", ""), Comparator.reverseOrder());
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterAudit.class);
+    private static final String OWN_CHANGES = "/audit/changes";
+    private static final String ADD = "/audit/add";
+    private static final String FETCH = "/audit/fetch";
+    /** What a node tells of its own log below format level 25. */
+    private static final int CHANGES = 100;
+    /** Ten seconds. */
+    private static final int HEARTBEATS_PER_FETCH = 5;
+    /** Each may bring a whole replica. */
+    private static final int PARALLEL_FETCHES = 8;
+    private static final Duration TIMEOUT = Peers.Service.BRIEF;
+    /** Whole seconds are written without a fraction, and their Z would sort after one. */
+    private static final Comparator<Change> NEWEST_FIRST = Comparator
+            .comparing(change -> change.time().replace("Z", ""), Comparator.reverseOrder());
 
-private final ClusterMembership nodes;
-private final LogConfiguration log;
-private final Path file;
-private final AtomicBoolean fetching = new AtomicBoolean();
-private @Nullable AuditReplica replica;
-private long heartbeats;
+    private final ClusterMembership nodes;
+    private final LogConfiguration log;
+    private final Path file;
+    private final AtomicBoolean fetching = new AtomicBoolean();
+    private @Nullable AuditReplica replica;
+    private long heartbeats;
 
-public ClusterAudit(ClusterMembership nodes, LogConfiguration log, Path data) {
-this.nodes = nodes;
-this.log = log;
-this.file = data.resolve("cluster-audit");
-nodes.routes().registerText(OWN_CHANGES, _ -> log.audit() == Destination.FILE ? ownChanges() : "");
-nodes.routes().registerText(ADD, lines -> store(lines) ? "stored" : "");
-nodes.routes().registerText(FETCH, theirs -> replica().fingerprint().equals(theirs) ? "" : replica().text());
-nodes.onHeartbeat(this::catchUp);
-}
+    public ClusterAudit(ClusterMembership nodes, LogConfiguration log, Path data) {
+        this.nodes = nodes;
+        this.log = log;
+        this.file = data.resolve("cluster-audit");
+        nodes.routes().registerText(OWN_CHANGES, _ -> log.audit() == Destination.FILE ? ownChanges() : "");
+        nodes.routes().registerText(ADD, lines -> store(lines) ? "stored" : "");
+        nodes.routes().registerText(FETCH, theirs -> replica().fingerprint().equals(theirs) ? "" : replica().text());
+        nodes.onHeartbeat(this::catchUp);
+    }
 
-boolean isCluster() {
-return nodes.isTogether();
-}
+    boolean isCluster() {
+        return nodes.isTogether();
+    }
 
-boolean isReplicated() {
-return isCluster() && nodes.cluster().member().levels().current().isAtLeast(FormatLevel.V25);
-}
+    boolean isReplicated() {
+        return isCluster() && nodes.cluster().member().levels().current().isAtLeast(FormatLevel.V25);
+    }
 
-/** Returns when this node and one other have stored the entry, or none could in time. The others then fetch it later. */
-public void replicate(Change change) {
-if (!isReplicated()) {
-return;
-}
-String line = AuditReplica.line(change, nodes.self().toString());
-var copied = new CompletableFuture<Boolean>();
-var calls = nodes.routes().otherNodes().stream().map(node -> CompletableFuture.runAsync(() -> {
-if (!call(node, ADD, line).orElse("").isEmpty()) {
-copied.complete(true);
-}
-}, Thread::startVirtualThread)).toArray(CompletableFuture<?>[]::new);
-boolean _ = store(line);
-var _ = CompletableFuture.allOf(calls).whenComplete((_, _) -> copied.complete(calls.length == 0));
-if (!copied.completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join()) {
-LOG.warn("The audit entry of {} is only on this node until another one answers", change.what());
-}
-}
+    /** Returns when this node and one other have stored the entry, or none could in time. The others then fetch it later. */
+    public void replicate(Change change) {
+        if (!isReplicated()) {
+            return;
+        }
+        String line = AuditReplica.line(change, nodes.self().toString());
+        var copied = new CompletableFuture<Boolean>();
+        var calls = nodes.routes().otherNodes().stream().map(node -> CompletableFuture.runAsync(() -> {
+            if (!call(node, ADD, line).orElse("").isEmpty()) {
+                copied.complete(true);
+            }
+        }, Thread::startVirtualThread)).toArray(CompletableFuture<?>[]::new);
+        boolean _ = store(line);
+        var _ = CompletableFuture.allOf(calls).whenComplete((_, _) -> copied.complete(calls.length == 0));
+        if (!copied.completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join()) {
+            LOG.warn("The audit entry of {} is only on this node until another one answers", change.what());
+        }
+    }
 
-/** The entries of all nodes, newest first. */
-AuditAnswer read(UnaryOperator<Stream<Change>> selection) throws IOException {
-if (isReplicated()) {
-List<String> unread = nodes.routes().otherNodes().stream()
-.gather(Gatherers.mapConcurrent(PARALLEL_FETCHES, node -> fetch(node) ? "" : node.toString()))
-.filter(node -> !node.isEmpty()).toList();
-return new AuditAnswer(selection.apply(replica().newestFirst()).toList(), unread);
-}
-List<String> unread = new ArrayList<>(nodes.nodes().stream().map(node -> node.node().toString()).toList());
-List<Change> changes = new ArrayList<>();
-for (String answer : nodes.routes().collect(OWN_CHANGES, "")) {
-String[] parts = answer.split(" ", 2);
-unread.remove(parts[0]);
-// The default mapper omits an empty list.
-Optional.ofNullable(ObjectMapper.getDefault().readValue(parts[1], AuditAnswer.class))
-.map(AuditAnswer::changes).ifPresent(changes::addAll);
-}
-return new AuditAnswer(selection.apply(changes.stream().sorted(NEWEST_FIRST)).toList(), unread);
-}
+    /** The entries of all nodes, newest first. */
+    AuditAnswer read(UnaryOperator<Stream<Change>> selection) throws IOException {
+        if (isReplicated()) {
+            List<String> unread = nodes.routes().otherNodes().stream()
+                    .gather(Gatherers.mapConcurrent(PARALLEL_FETCHES, node -> fetch(node) ? "" : node.toString()))
+                    .filter(node -> !node.isEmpty()).toList();
+            return new AuditAnswer(selection.apply(replica().newestFirst()).toList(), unread);
+        }
+        List<String> unread = new ArrayList<>(nodes.nodes().stream().map(node -> node.node().toString()).toList());
+        List<Change> changes = new ArrayList<>();
+        for (String answer : nodes.routes().collect(OWN_CHANGES, "")) {
+            String[] parts = answer.split(" ", 2);
+            unread.remove(parts[0]);
+            // The default mapper omits an empty list.
+            Optional.ofNullable(ObjectMapper.getDefault().readValue(parts[1], AuditAnswer.class))
+                    .map(AuditAnswer::changes).ifPresent(changes::addAll);
+        }
+        return new AuditAnswer(selection.apply(changes.stream().sorted(NEWEST_FIRST)).toList(), unread);
+    }
 
-/** Compares with the other nodes in turn. */
-private void catchUp() {
-if (!isReplicated() || heartbeats++ % HEARTBEATS_PER_FETCH != 0) {
-return;
-}
-List<NodeId> others = nodes.routes().otherNodes();
-if (!others.isEmpty() && fetching.compareAndSet(false, true)) {
-NodeId node = others.get(Math.floorMod(heartbeats / HEARTBEATS_PER_FETCH + nodes.self().hashCode(), others.size()));
-Thread.startVirtualThread(() -> {
-try {
-boolean _ = fetch(node);
-} finally {
-fetching.set(false);
-}
-});
-}
-}
+    /** Compares with the other nodes in turn. */
+    private void catchUp() {
+        if (!isReplicated() || heartbeats++ % HEARTBEATS_PER_FETCH != 0) {
+            return;
+        }
+        List<NodeId> others = nodes.routes().otherNodes();
+        if (!others.isEmpty() && fetching.compareAndSet(false, true)) {
+            NodeId node = others
+                    .get(Math.floorMod(heartbeats / HEARTBEATS_PER_FETCH + nodes.self().hashCode(), others.size()));
+            Thread.startVirtualThread(() -> {
+                try {
+                    boolean _ = fetch(node);
+                } finally {
+                    fetching.set(false);
+                }
+            });
+        }
+    }
 
-private boolean fetch(NodeId node) {
-Optional<String> lines = call(node, FETCH, replica().fingerprint());
-lines.ifPresent(this::store);
-return lines.isPresent();
-}
+    private boolean fetch(NodeId node) {
+        Optional<String> lines = call(node, FETCH, replica().fingerprint());
+        lines.ifPresent(this::store);
+        return lines.isPresent();
+    }
 
-private Optional<String> call(NodeId node, String route, String request) {
-try {
-return Optional.of(new String(nodes.routes().call(node, route, request.getBytes(StandardCharsets.UTF_8), TIMEOUT), StandardCharsets.UTF_8));
-} catch (IOException | UncheckedIOException e) {
-LOG.debug("Node {} does not answer", node, e);
-return Optional.empty();
-}
-}
+    private Optional<String> call(NodeId node, String route, String request) {
+        try {
+            return Optional
+                    .of(new String(nodes.routes().call(node, route, request.getBytes(StandardCharsets.UTF_8), TIMEOUT),
+                            StandardCharsets.UTF_8));
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("Node {} does not answer", node, e);
+            return Optional.empty();
+        }
+    }
 
-private boolean store(String lines) {
-try {
-replica().merge(lines);
-return true;
-} catch (IOException e) {
-LOG.warn("{} cannot be written, so this node holds new audit entries in memory; check its disk: {}", file, e.toString());
-return false;
-}
-}
+    private boolean store(String lines) {
+        try {
+            replica().merge(lines);
+            return true;
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written, so this node holds new audit entries in memory; check its disk: {}", file,
+                    e.toString());
+            return false;
+        }
+    }
 
-/** Opened on first use, with what this node has logged before it was in a cluster of format level 25. */
-private synchronized AuditReplica replica() {
-if (replica == null) {
-replica = new AuditReplica(file, AuditReplica.MAX_CHARACTERS);
-try {
-if (!Files.exists(file)) {
-replica.merge(AuditLog.last(log.folder(), Integer.MAX_VALUE).stream()
-.map(change -> AuditReplica.line(change, nodes.self().toString())).collect(Collectors.joining()));
-}
-} catch (IOException e) {
-LOG.warn("Earlier audit entries of this node may be only in {}: {}", log.folder(), e.toString());
-}
-}
-return replica;
-}
+    /** Opened on first use, with what this node has logged before it was in a cluster of format level 25. */
+    private synchronized AuditReplica replica() {
+        if (replica == null) {
+            replica = new AuditReplica(file, AuditReplica.MAX_CHARACTERS);
+            try {
+                if (!Files.exists(file)) {
+                    replica.merge(AuditLog.last(log.folder(), Integer.MAX_VALUE).stream()
+                            .map(change -> AuditReplica.line(change, nodes.self().toString()))
+                            .collect(Collectors.joining()));
+                }
+            } catch (IOException e) {
+                LOG.warn("Earlier audit entries of this node may be only in {}: {}", log.folder(), e.toString());
+            }
+        }
+        return replica;
+    }
 
-private String ownChanges() {
-try {
-return nodes.self() + " " + AdminClient.write(new AuditAnswer(AuditLog.last(log.folder(), CHANGES), List.of()));
-} catch (IOException e) {
-throw new UncheckedIOException(e);
-}
-}
+    private String ownChanges() {
+        try {
+            return nodes.self() + " "
+                    + AdminClient.write(new AuditAnswer(AuditLog.last(log.folder(), CHANGES), List.of()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 }

@@ -48,7 +48,7 @@ final class LeaderFilter implements Ordered {
         URI uri = request.getUri();
         String path = uri.getRawPath();
         if (!nodes.isTogether() || !path.startsWith(OwnApi.ROUTES) || path.startsWith(UpgradeController.ROUTE)
-|| path.equals("/v1/audit")
+                || path.equals("/v1/audit")
                 || path.startsWith(TenantFilter.ROUTES + "/endpoint")) {
             return null;
         }

@@ -49,19 +49,24 @@ public class NodeController {
      */
     @Get("/audit")
     @Needs(Role.OPERATOR)
-    AuditAnswer audit(@QueryValue(defaultValue = "100") int limit, @Nullable @QueryValue String search) throws IOException {
-if (limit < 1) {
-throw new HttpStatusException(HttpStatus.BAD_REQUEST, "the limit must be at least 1");
-}
+    AuditAnswer audit(@QueryValue(defaultValue = "100") int limit, @Nullable @QueryValue String search)
+            throws IOException {
+        if (limit < 1) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST, "the limit must be at least 1");
+        }
         LogConfiguration log = facts.configuration().log();
         if (log.audit() != Destination.FILE && nodes.filter(ClusterAudit::isReplicated).isEmpty()) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
                     "log.audit is stderr, so the audit log is in the appliance's output, for example in journalctl");
         }
         UnaryOperator<Stream<AuditAnswer.Change>> selection = changes -> changes
-.filter(change -> search == null || String.join(" ", change.time(), change.who(), change.what(), change.on(), change.result(), change.client()).contains(search))
-.limit(limit);
-return nodes.isPresent() && nodes.get().isCluster() ? nodes.get().read(selection)
-: new AuditAnswer(selection.apply(AuditLog.last(log.folder(), search == null ? limit : Integer.MAX_VALUE).stream()).toList(), List.of());
+                .filter(change -> search == null || String.join(" ", change.time(), change.who(), change.what(),
+                        change.on(), change.result(), change.client()).contains(search))
+                .limit(limit);
+        return nodes.isPresent() && nodes.get().isCluster()
+                ? nodes.get().read(selection)
+                : new AuditAnswer(selection
+                        .apply(AuditLog.last(log.folder(), search == null ? limit : Integer.MAX_VALUE).stream())
+                        .toList(), List.of());
     }
 }

@@ -134,7 +134,7 @@ final class CommandTree {
             new HelpSection("Machines", List.of(
                     new Branch("cluster", ClusterCommand::new,
                             new Branch("audit", AuditLogCommand::new),
-new Branch("recover", RecoverCommand::new),
+                            new Branch("recover", RecoverCommand::new),
                             new Branch("stats", StatsCommand::new),
                             new Branch("upgrade", UpgradeCommand::new)),
                     new Branch("node", NodeCommand::new,

@@ -121,10 +121,10 @@ public class IamController {
     /** Avoids 403, which would blame the caller's role. */
     @Error
     HttpResponse<ErrorAnswer> refused(IamException e) {
-return response(e);
-}
+        return response(e);
+    }
 
-static HttpResponse<ErrorAnswer> response(IamException e) {
+    static HttpResponse<ErrorAnswer> response(IamException e) {
         return HttpResponse.<ErrorAnswer>status(e.code() == IamException.Code.ACCESS_DENIED
                 ? HttpStatus.CONFLICT
                 : HttpStatus.valueOf(e.code().status())).body(new ErrorAnswer(e.text()));

@@ -35,55 +35,59 @@ import org.jspecify.annotations.Nullable;
 @Controller("/v1/keys/{id}")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class LeakedKeyController {
-private static final String NOT_TRACED = "Not traced: objects, deleted entities and buckets, functions, other bucket settings"
-+ " (lifecycle, notifications, logging, inventory, website, CORS), Deny statements that the key overwrote,"
-+ " and what other users did with permissions from it.";
+    private static final String NOT_TRACED = "Not traced: objects, deleted entities and buckets, functions, other bucket settings"
+            + " (lifecycle, notifications, logging, inventory, website, CORS), Deny statements that the key overwrote,"
+            + " and what other users did with permissions from it.";
 
-private final BeanProvider<LeakedKeys> keys;
-private final Clock clock;
+    private final BeanProvider<LeakedKeys> keys;
+    private final Clock clock;
 
-LeakedKeyController(BeanProvider<LeakedKeys> keys, Clock clock) {
-this.keys = keys;
-this.clock = clock;
-}
+    LeakedKeyController(BeanProvider<LeakedKeys> keys, Clock clock) {
+        this.keys = keys;
+        this.clock = clock;
+    }
 
-/**
- * What the key has created or granted, and what a revocation would do with it.
- *
- * @param since when the key leaked; what it did earlier is left out
- */
-@Get("/trace")
-@Needs(Role.OPERATOR)
-KeyTraceAnswer traceKey(@PathVariable String id, @Nullable @QueryValue String since) throws IamException {
-return answer(id, keys.get().trace(RequestNamespace.current(), id, past(since)));
-}
+    /**
+     * What the key has created or granted, and what a revocation would do with it.
+     *
+     * @param since when the key leaked; what it did earlier is left out
+     */
+    @Get("/trace")
+    @Needs(Role.OPERATOR)
+    KeyTraceAnswer traceKey(@PathVariable String id, @Nullable @QueryValue String since) throws IamException {
+        return answer(id, keys.get().trace(RequestNamespace.current(), id, past(since)));
+    }
 
-/** Disables the key and removes what is revocable. Findings in another state than revoked are still in force. */
-@Post("/revoke")
-@Needs(Role.OPERATOR)
-KeyTraceAnswer revokeKey(@PathVariable String id, @Body KeyRevocation body) throws IamException, ObjectStoreException {
-return answer(id, keys.get().revoke(RequestNamespace.current(), id, past(Parameter.read(text -> text, body.since()))));
-}
+    /** Disables the key and removes what is revocable. Findings in another state than revoked are still in force. */
+    @Post("/revoke")
+    @Needs(Role.OPERATOR)
+    KeyTraceAnswer revokeKey(@PathVariable String id, @Body KeyRevocation body)
+            throws IamException, ObjectStoreException {
+        return answer(id,
+                keys.get().revoke(RequestNamespace.current(), id, past(Parameter.read(text -> text, body.since()))));
+    }
 
-@Error
-HttpResponse<ErrorAnswer> refused(IamException e) {
-return IamController.response(e);
-}
+    @Error
+    HttpResponse<ErrorAnswer> refused(IamException e) {
+        return IamController.response(e);
+    }
 
-private Instant past(@Nullable String text) {
-Instant since = Parameter.instant(text).orElse(Instant.EPOCH);
-if (since.isAfter(clock.instant())) {
-throw new HttpStatusException(HttpStatus.BAD_REQUEST, since + " is in the future; give a time before the key leaked");
-}
-return since;
-}
+    private Instant past(@Nullable String text) {
+        Instant since = Parameter.instant(text).orElse(Instant.EPOCH);
+        if (since.isAfter(clock.instant())) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    since + " is in the future; give a time before the key leaked");
+        }
+        return since;
+    }
 
-private static KeyTraceAnswer answer(String id, List<Finding> findings) {
-return new KeyTraceAnswer(id, findings.stream().map(finding -> new KeyTraceAnswer.KeyFinding(
-finding.state().name().toLowerCase(Locale.ROOT), finding.subject(), finding.what(), finding.document())).toList(), NOT_TRACED);
-}
+    private static KeyTraceAnswer answer(String id, List<Finding> findings) {
+        return new KeyTraceAnswer(id, findings.stream().map(finding -> new KeyTraceAnswer.KeyFinding(
+                finding.state().name().toLowerCase(Locale.ROOT), finding.subject(), finding.what(), finding.document()))
+                .toList(), NOT_TRACED);
+    }
 
-/** @param since when the key leaked; 1970-01-01T00:00:00Z for all that it ever did */
-@Serdeable
-public record KeyRevocation(@Nullable String since) {}
+    /** @param since when the key leaked; 1970-01-01T00:00:00Z for all that it ever did */
+    @Serdeable
+    public record KeyRevocation(@Nullable String since) {}
 }

@@ -63,13 +63,15 @@ public final class AuditLog {
      */
     public static AuditAnswer.Change write(String who, String what, Map<String, String> on, int status, String client) {
         var logger = (ch.qos.logback.classic.Logger) LOG;
-var event = new LoggingEvent(NAME, logger, Level.INFO, "change", null, new Object[]{new Change(who, what, on, status, client)});
-// Replicas take equal lines for one, so no two share a millisecond. A clock that was set back is followed.
-event.setTimeStamp(LAST_MILLIS.accumulateAndGet(event.getTimeStamp(), (last, now) -> now > last || now < last - 1000 ? now : last + 1));
-if (logger.isInfoEnabled()) {
-logger.callAppenders(event);
-}
-return read(new String(new LineEncoder(false).encode(event), StandardCharsets.UTF_8)).orElseThrow();
+        var event = new LoggingEvent(NAME, logger, Level.INFO, "change", null,
+                new Object[]{new Change(who, what, on, status, client)});
+        // Replicas take equal lines for one, so no two share a millisecond. A clock that was set back is followed.
+        event.setTimeStamp(LAST_MILLIS.accumulateAndGet(event.getTimeStamp(),
+                (last, now) -> now > last || now < last - 1000 ? now : last + 1));
+        if (logger.isInfoEnabled()) {
+            logger.callAppenders(event);
+        }
+        return read(new String(new LineEncoder(false).encode(event), StandardCharsets.UTF_8)).orElseThrow();
     }
 
     /**

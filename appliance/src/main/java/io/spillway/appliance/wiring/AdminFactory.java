@@ -68,15 +68,15 @@ final class AdminFactory {
     }
 
     @Singleton
-ClusterAudit audit(ClusterMembership membership, DataDirectory directory) {
-return new ClusterAudit(membership, configuration.log(), directory.path());
-}
+    ClusterAudit audit(ClusterMembership membership, DataDirectory directory) {
+        return new ClusterAudit(membership, configuration.log(), directory.path());
+    }
 
-@Singleton
+    @Singleton
     AdminServer server(ApplicationContext context, ClusterMembership membership) throws StartException {
         AdminConfiguration admin = configuration.admin();
-// Other nodes call it before this one has had a request.
-var _ = context.getBean(ClusterAudit.class);
+        // Other nodes call it before this one has had a request.
+        var _ = context.getBean(ClusterAudit.class);
         try {
             AdminServer server = shutdown.add("admin port", AdminServer.start(context, admin));
             membership.forwarding().administeredBy(server.administration());

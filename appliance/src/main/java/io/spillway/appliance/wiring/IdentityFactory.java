@@ -54,11 +54,11 @@ final class IdentityFactory {
     }
 
     @Singleton
-LeakedKeys leakedKeys(SealedAccessKeys keys, ClusterNode cluster) {
-return new LeakedKeys(store, keys, cluster.directory(), random, clock);
-}
+    LeakedKeys leakedKeys(SealedAccessKeys keys, ClusterNode cluster) {
+        return new LeakedKeys(store, keys, cluster.directory(), random, clock);
+    }
 
-@Singleton
+    @Singleton
     SingleSignOn singleSignOn(Configuration configuration, MasterKey master) throws StartException {
         try {
             return new SingleSignOn(configuration.sso(), master, clock);
@@ -68,7 +68,8 @@ return new LeakedKeys(store, keys, cluster.directory(), random, clock);
     }
 
     @Singleton
-    IamService iam(Authenticator authenticator, SingleSignOn providers, Metrics metrics, BeanProvider<ClusterAudit> audit) {
+    IamService iam(Authenticator authenticator, SingleSignOn providers, Metrics metrics,
+            BeanProvider<ClusterAudit> audit) {
         return new IamService(store, authenticator, providers, new IamService.Observer() {
             @Override
             public boolean canAudit() {

@@ -198,24 +198,26 @@ class PagesTest {
     }
 
     @Test
-void aKeyIsTracedAndRevoked() throws Exception {
-Visitor operator = new Visitor(OWNER.reveal());
-var key = new AccessKeys.AccessKey("LEAKED", new Secret("known"), AccountName.DEFAULT);
-tier.keys().add(key, Optional.empty());
-var context = new RequestContext(key.principal(), "test", Instant.now().plusSeconds(600));
-var bucket = new ContainerName("raw-1");
-tier.store().configure(context, bucket, BucketAccess.POLICY, Optional.of("""
-                {"Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::raw-1"}}"""));
+    void aKeyIsTracedAndRevoked() throws Exception {
+        Visitor operator = new Visitor(OWNER.reveal());
+        var key = new AccessKeys.AccessKey("LEAKED", new Secret("known"), AccountName.DEFAULT);
+        tier.keys().add(key, Optional.empty());
+        var context = new RequestContext(key.principal(), "test", Instant.now().plusSeconds(600));
+        var bucket = new ContainerName("raw-1");
+        tier.store().configure(context, bucket, BucketAccess.POLICY, Optional
+                .of("""
+                        {"Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::raw-1"}}"""));
 
-assertThat(operator.get("/settings/keys/LEAKED/trace")).contains("Revoking the key removes", "s3:ListBucket");
-assertThat(operator.post("/settings/keys/LEAKED/revoke", "since=2999-01-01T00:00").body()).contains("in the future");
-assertThat(tier.keys().find("LEAKED")).isPresent();
-assertThat(operator.post("/settings/keys/LEAKED/revoke", "since=").body()).contains("<h2>Revoked", "raw-1");
-assertThat(tier.keys().find("LEAKED")).isEmpty();
-assertThat(tier.store().configuration(bucket).access().policy()).isEmpty();
-}
+        assertThat(operator.get("/settings/keys/LEAKED/trace")).contains("Revoking the key removes", "s3:ListBucket");
+        assertThat(operator.post("/settings/keys/LEAKED/revoke", "since=2999-01-01T00:00").body())
+                .contains("in the future");
+        assertThat(tier.keys().find("LEAKED")).isPresent();
+        assertThat(operator.post("/settings/keys/LEAKED/revoke", "since=").body()).contains("<h2>Revoked", "raw-1");
+        assertThat(tier.keys().find("LEAKED")).isEmpty();
+        assertThat(tier.store().configuration(bucket).access().policy()).isEmpty();
+    }
 
-@Test
+    @Test
     void aWebhookIsAddedTriedAndRemoved() throws Exception {
         Visitor operator = new Visitor(OWNER.reveal());
         HttpServer receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

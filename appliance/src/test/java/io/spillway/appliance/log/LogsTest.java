@@ -165,18 +165,19 @@ class LogsTest {
                 new InetSocketAddress(InetAddress.ofLiteral("10.0.0.7"), 5555), Optional.empty());
     }
 
-@ParameterizedTest
-@ValueSource(strings = {"text", "json"})
-void anAuditEntryIsReadBackAsItWasReplicated(String form) throws Exception {
-List<AuditAnswer.Change> written = new ArrayList<>();
-Path logs = folder.resolve("audit-" + form);
-try (Logs _ = open("log.format=" + form, "log.folder=" + logs)) {
-for (int i = 0; i < 20; i++) {
-written.addFirst(AuditLog.write("anna", "POST /v1/x", new TreeMap<>(Map.of("key", "a,who:boss", "prefix", "\t\n\"", "sha256", "00")), 200, "::1"));
-}
-}
-assertThat(AuditLog.last(logs, 100)).isEqualTo(written).doesNotHaveDuplicates();
-assertThat(written.getFirst().who()).isEqualTo("anna");
-assertThat(written.getFirst().on()).isEqualTo("key a,who:boss, prefix \\t\\n\", sha256 00");
-}
+    @ParameterizedTest
+    @ValueSource(strings = {"text", "json"})
+    void anAuditEntryIsReadBackAsItWasReplicated(String form) throws Exception {
+        List<AuditAnswer.Change> written = new ArrayList<>();
+        Path logs = folder.resolve("audit-" + form);
+        try (Logs _ = open("log.format=" + form, "log.folder=" + logs)) {
+            for (int i = 0; i < 20; i++) {
+                written.addFirst(AuditLog.write("anna", "POST /v1/x",
+                        new TreeMap<>(Map.of("key", "a,who:boss", "prefix", "\t\n\"", "sha256", "00")), 200, "::1"));
+            }
+        }
+        assertThat(AuditLog.last(logs, 100)).isEqualTo(written).doesNotHaveDuplicates();
+        assertThat(written.getFirst().who()).isEqualTo("anna");
+        assertThat(written.getFirst().on()).isEqualTo("key a,who:boss, prefix \\t\\n\", sha256 00");
+    }
 }

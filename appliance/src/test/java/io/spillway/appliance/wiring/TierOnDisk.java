@@ -230,7 +230,8 @@ public final class TierOnDisk implements AutoCloseable {
     /** What the administration's routes ask. */
     public Tier routes() {
         return new Tier(cluster.readNotes(), this::idleTriggers, cluster.store(), beans.getBean(SealedFunctions.class),
-                beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class), beans.getBean(LeakedKeys.class),
+                beans.getBean(Authenticator.class), beans.getBean(IdentityAdministration.class),
+                beans.getBean(LeakedKeys.class),
                 beans.getBean(SingleSignOn.class), beans.getBean(TargetAdministration.class),
                 beans.getBean(Evacuations.class),
                 beans.getBean(PolicyRegistry.class), beans.getBean(PolicyRecords.class),

@@ -55,8 +55,9 @@ public final class KeyCommand extends ConsoleCommand {
         return answer.show(appliance, AccessCalls.keys(), KeyCommand::text);
     }
 
-    @Command(name = "disable", description = {"Disables a key until it is enabled again.", "What it has created stays; after a leak, use key revoke."}, footer = {"%nExample:",
-            "  spillway key disable SPWYABCDEFGHIJKLMNOP"})
+    @Command(name = "disable", description = {"Disables a key until it is enabled again.",
+            "What it has created stays; after a leak, use key revoke."}, footer = {"%nExample:",
+                    "  spillway key disable SPWYABCDEFGHIJKLMNOP"})
     int disable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return change(AccessCalls.disableKey(id), appliance, answer);
@@ -98,8 +99,9 @@ public final class KeyCommand extends ConsoleCommand {
         return answer.show(appliance, AccessCalls.rotateKey(id, overlap), KeyCommand::text);
     }
 
-    @Command(name = "delete", description = {"Deletes a key permanently. To suspend a key, disable it.", "What it has created stays; after a leak, use key revoke."}, footer = {
-            "%nExample:", "  spillway key delete SPWYABCDEFGHIJKLMNOP"})
+    @Command(name = "delete", description = {"Deletes a key permanently. To suspend a key, disable it.",
+            "What it has created stays; after a leak, use key revoke."}, footer = {
+                    "%nExample:", "  spillway key delete SPWYABCDEFGHIJKLMNOP"})
     int delete(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, AccessCalls.deleteKey(id),
@@ -107,43 +109,53 @@ public final class KeyCommand extends ConsoleCommand {
     }
 
     static final class LeakOptions {
-@Parameters(paramLabel = "KEY", description = "The id of an account's or IAM user's key, also a deleted one.")
-private String id = "";
-@Option(names = "--since", paramLabel = "TIME", converter = MomentConverter.class, description = "Leave out what the key did before this time, " + MomentConverter.FORMS + ".")
-private Instant since = Instant.EPOCH;
-}
+        @Parameters(paramLabel = "KEY", description = "The id of an account's or IAM user's key, also a deleted one.")
+        private String id = "";
+        @Option(names = "--since", paramLabel = "TIME", converter = MomentConverter.class, description = "Leave out what the key did before this time, "
+                + MomentConverter.FORMS + ".")
+        private Instant since = Instant.EPOCH;
+    }
 
-@Command(name = "trace", description = "Lists the users, keys, roles and grants that come from a key.", footer = {"%nExample:",
-"  spillway key trace SPWYABCDEFGHIJKLMNOP --since 3d"})
-int trace(@Mixin LeakOptions leak, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-return answer.show(appliance, AccessCalls.traceKey(leak.id, leak.since), KeyCommand::findings);
-}
+    @Command(name = "trace", description = "Lists the users, keys, roles and grants that come from a key.", footer = {
+            "%nExample:",
+            "  spillway key trace SPWYABCDEFGHIJKLMNOP --since 3d"})
+    int trace(@Mixin LeakOptions leak, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
+        return answer.show(appliance, AccessCalls.traceKey(leak.id, leak.since), KeyCommand::findings);
+    }
 
-@Command(name = "revoke", description = {"Disables a leaked key, and removes the users, keys, roles and grants that come from it.",
-"The exit code is 4 if something is left for you to review."}, footer = {"%nExample:", "  spillway key revoke SPWYABCDEFGHIJKLMNOP --since 3d"})
-int revoke(@Mixin LeakOptions leak, @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-try (AdminClient client = appliance.connect()) {
-if (!confirmation.isGiven()) {
-confirmation.require(findings(client.call(AccessCalls.traceKey(leak.id, leak.since)))
-+ "The key will be disabled. Removals cannot be undone; key trace --json saves the policies.");
-}
-String json = client.json(AccessCalls.revokeKey(leak.id, leak.since));
-KeyTraceAnswer result = AdminClient.read(json, KeyTraceAnswer.class);
-answer.print(json, () -> "Key " + leak.id + " and its sessions no longer work.\n" + findings(result));
-return result.findings().stream().allMatch(finding -> finding.state().equals("revoked")) ? ExitCode.DONE : ExitCode.PARTLY;
-}
-}
+    @Command(name = "revoke", description = {
+            "Disables a leaked key, and removes the users, keys, roles and grants that come from it.",
+            "The exit code is 4 if something is left for you to review."}, footer = {"%nExample:",
+                    "  spillway key revoke SPWYABCDEFGHIJKLMNOP --since 3d"})
+    int revoke(@Mixin LeakOptions leak, @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance,
+            @Mixin AnswerOptions answer) throws Exception {
+        try (AdminClient client = appliance.connect()) {
+            if (!confirmation.isGiven()) {
+                confirmation.require(findings(client.call(AccessCalls.traceKey(leak.id, leak.since)))
+                        + "The key will be disabled. Removals cannot be undone; key trace --json saves the policies.");
+            }
+            String json = client.json(AccessCalls.revokeKey(leak.id, leak.since));
+            KeyTraceAnswer result = AdminClient.read(json, KeyTraceAnswer.class);
+            answer.print(json, () -> "Key " + leak.id + " and its sessions no longer work.\n" + findings(result));
+            return result.findings().stream().allMatch(finding -> finding.state().equals("revoked"))
+                    ? ExitCode.DONE
+                    : ExitCode.PARTLY;
+        }
+    }
 
-private static String findings(KeyTraceAnswer trace) {
-var text = new StringBuilder(trace.findings().isEmpty() ? "No user, key, role or grant comes from this key.\n" : "");
-trace.sections().forEach((heading, findings) -> {
-text.append(heading).append(":\n");
-findings.forEach(finding -> text.append("  ").append(finding.subject()).append(": ").append(finding.what()).append('\n'));
-});
-return text + trace.notTraced() + "\n";
-}
+    private static String findings(KeyTraceAnswer trace) {
+        var text = new StringBuilder(
+                trace.findings().isEmpty() ? "No user, key, role or grant comes from this key.\n" : "");
+        trace.sections().forEach((heading, findings) -> {
+            text.append(heading).append(":\n");
+            findings.forEach(finding -> text.append("  ").append(finding.subject()).append(": ").append(finding.what())
+                    .append('\n'));
+        });
+        return text + trace.notTraced() + "\n";
+    }
 
-/** In the form of AWS's credentials file, so that it can be appended to one. */
+    /** In the form of AWS's credentials file, so that it can be appended to one. */
     private static String text(NewKeyAnswer key) {
         return """
                 [%s]

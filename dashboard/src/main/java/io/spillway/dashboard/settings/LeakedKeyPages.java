@@ -33,25 +33,29 @@ import io.spillway.dashboard.Visit;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class LeakedKeyPages {
-@Get("/trace")
-HttpResponse<String> trace(HttpRequest<?> request, @PathVariable String id) throws UnreachableException, RefusedException {
-Visit visit = PageAccess.visit(request);
-String since = request.getParameters().getFirst("since").orElse("");
-KeyTraceAnswer trace = visit.call(AccessCalls.traceKey(id, instant(since)));
-return Visit.show(out -> JteleakGenerated.render(out, null, visit, trace, since));
-}
+    @Get("/trace")
+    HttpResponse<String> trace(HttpRequest<?> request, @PathVariable String id)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        String since = request.getParameters().getFirst("since").orElse("");
+        KeyTraceAnswer trace = visit.call(AccessCalls.traceKey(id, instant(since)));
+        return Visit.show(out -> JteleakGenerated.render(out, null, visit, trace, since));
+    }
 
-@Post("/revoke")
-HttpResponse<String> revoke(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form) throws UnreachableException, RefusedException {
-KeyTraceAnswer result = PageAccess.visit(request).call(AccessCalls.revokeKey(id, instant(form.getOrDefault("since", ""))));
-return Visit.show(out -> JteleakFindingsGenerated.render(out, null, result, "The key and its sessions no longer work."));
-}
+    @Post("/revoke")
+    HttpResponse<String> revoke(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
+            throws UnreachableException, RefusedException {
+        KeyTraceAnswer result = PageAccess.visit(request)
+                .call(AccessCalls.revokeKey(id, instant(form.getOrDefault("since", ""))));
+        return Visit.show(
+                out -> JteleakFindingsGenerated.render(out, null, result, "The key and its sessions no longer work."));
+    }
 
-private static Instant instant(String text) throws RefusedException {
-try {
-return text.isEmpty() ? Instant.EPOCH : LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
-} catch (DateTimeParseException _) {
-throw new RefusedException("\"" + text + "\" is not a time; write it like 2026-12-24T18:00");
-}
-}
+    private static Instant instant(String text) throws RefusedException {
+        try {
+            return text.isEmpty() ? Instant.EPOCH : LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
+        } catch (DateTimeParseException _) {
+            throw new RefusedException("\"" + text + "\" is not a time; write it like 2026-12-24T18:00");
+        }
+    }
 }

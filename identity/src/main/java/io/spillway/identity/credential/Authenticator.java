@@ -54,11 +54,11 @@ public final class Authenticator implements AccessKeys {
         }
 
         /** The authors of the trust policy decide who gets a session. */
-Lineage origin() {
-return account.authors(entity).origin(EntityAuthors.Part.TRUST, entity.created());
-}
+        Lineage origin() {
+            return account.authors(entity).origin(EntityAuthors.Part.TRUST, entity.created());
+        }
 
-/** Changes with the secret, so that revoking a role's sessions also ends those chained from them. */
+        /** Changes with the secret, so that revoking a role's sessions also ends those chained from them. */
         String source() {
             return account.name() + "/" + entity.id() + "/" + SessionToken.hmac(secret(), "source").substring(0, 12);
         }
@@ -190,15 +190,17 @@ return account.authors(entity).origin(EntityAuthors.Part.TRUST, entity.created()
         Secret secret = new Secret(found.get().key().secret());
         var rights = new KeyRights(found.get().key().access(), Optional.empty(), "");
         Lineage origin = account.authors(owner).origin(EntityAuthors.Part.key(id), found.get().key().created());
-if (owner.kind() == EntityKind.ROOT) {
-            return Optional.of(account(new AccessKey(id, secret, account.name(), rights, Identity.ACCOUNT, origin), Optional.empty()));
+        if (owner.kind() == EntityKind.ROOT) {
+            return Optional.of(account(new AccessKey(id, secret, account.name(), rights, Identity.ACCOUNT, origin),
+                    Optional.empty()));
         }
         String arn = account.arn(owner);
         Map<String, List<String>> keys = conditionKeys(account, owner, "User", owner.id());
 
         var identity = new Identity.Iam(List.of(arn), ParsedPolicies.of(account, owner), Optional.empty(), keys);
-        return Optional.of(new Caller(new AccessKey(id, secret, account.name(), rights, identity, origin), arn, owner.id(),
-                Optional.of(owner), Optional.empty(), Optional.empty(), List.of(id)));
+        return Optional
+                .of(new Caller(new AccessKey(id, secret, account.name(), rights, identity, origin), arn, owner.id(),
+                        Optional.of(owner), Optional.empty(), Optional.empty(), List.of(id)));
     }
 
     /** The caller for a key of the account itself. */
@@ -220,7 +222,8 @@ if (owner.kind() == EntityKind.ROOT) {
         SessionClaims said = verify(id, text, token, key.secret());
         var claims = new SessionClaims(id, said.issued(), said.expires(), "", List.of(), "", List.of(), Map.of());
         return new Caller(
-                new AccessKey(key.id(), token.secretKey(key.secret()), key.account(), key.rights(), key.identity(), key.origin()),
+                new AccessKey(key.id(), token.secretKey(key.secret()), key.account(), key.rights(), key.identity(),
+                        key.origin()),
                 parent.arn(), parent.userId(), parent.user(), parent.keyEnd(), Optional.of(claims), parent.sources());
     }
 
@@ -246,15 +249,15 @@ if (owner.kind() == EntityKind.ROOT) {
     private Caller roleSession(OwnedRole role, SessionClaims claims, SessionToken token) throws IamException {
         KeyRights.Access access = role.entity.role().access();
         Optional<Caller> origin = Optional.empty();
-Lineage lineage = role.origin();
+        Lineage lineage = role.origin();
         for (String source : claims.sources()) {
             if (isRole(source)) {
                 OwnedRole chained = role(source);
-access = weaker(access, chained.entity.role().access());
-lineage = lineage.and(chained.origin());
+                access = weaker(access, chained.entity.role().access());
+                lineage = lineage.and(chained.origin());
             } else {
                 origin = Optional.of(longTerm(source).orElseThrow(Authenticator::invalid));
-lineage = lineage.and(origin.get().key().principal().lineage(clock.instant().getEpochSecond()));
+                lineage = lineage.and(origin.get().key().principal().lineage(clock.instant().getEpochSecond()));
             }
         }
         KeyRights cap = origin.map(caller -> caller.key().rights()).orElse(KeyRights.ALL);

@@ -23,165 +23,178 @@ import io.spillway.identity.store.EntityStore;
 
 /** What a leaked key has left in one account's IAM entities, and the account without it. Nothing changes before {@link #commit}. */
 final class AccountRevocation {
-/** For a role or managed policy that stays, since it needs a statement. */
-private static final String TRUST_NOBODY = """
+    /** For a role or managed policy that stays, since it needs a statement. */
+    private static final String TRUST_NOBODY = """
             {"Version":"2012-10-17","Statement":[{"Sid":"Revoked","Effect":"Deny","Principal":{"AWS":"*"},"Action":"sts:AssumeRole"}]}""";
-private static final String NO_EFFECT = """
+    private static final String NO_EFFECT = """
             {"Version":"2012-10-17","Statement":[{"Sid":"Revoked","Effect":"Deny","NotAction":"*","Resource":"*"}]}""";
 
-private final Leak leak;
-private final AccountEntities account;
-private final RandomText random;
-private final Map<String, Entity> left;
-private final Map<String, EntityAuthors> authors = new HashMap<>();
-private final List<Finding> findings = new ArrayList<>();
+    private final Leak leak;
+    private final AccountEntities account;
+    private final RandomText random;
+    private final Map<String, Entity> left;
+    private final Map<String, EntityAuthors> authors = new HashMap<>();
+    private final List<Finding> findings = new ArrayList<>();
 
-AccountRevocation(Leak leak, AccountEntities account, RandomText random) {
-this.leak = leak;
-this.account = account;
-this.random = random;
-this.left = new HashMap<>(account.entities());
-// Each kind follows those that refer to it.
-Stream.of(EntityKind.ROOT, EntityKind.USER, EntityKind.ROLE, EntityKind.GROUP, EntityKind.POLICY).flatMap(account::all)
-.forEach(entity -> new Reduction(entity).run());
-}
+    AccountRevocation(Leak leak, AccountEntities account, RandomText random) {
+        this.leak = leak;
+        this.account = account;
+        this.random = random;
+        this.left = new HashMap<>(account.entities());
+        // Each kind follows those that refer to it.
+        Stream.of(EntityKind.ROOT, EntityKind.USER, EntityKind.ROLE, EntityKind.GROUP, EntityKind.POLICY)
+                .flatMap(account::all)
+                .forEach(entity -> new Reduction(entity).run());
+    }
 
-List<Finding> findings() {
-return findings;
-}
+    List<Finding> findings() {
+        return findings;
+    }
 
-boolean commit(EntityStore store) throws IamException {
-return store.reduce(account, left, authors);
-}
+    boolean commit(EntityStore store) throws IamException {
+        return store.reduce(account, left, authors);
+    }
 
-private String name(Part part) {
-String other = account.byId(part.name()).map(Entity::name).orElse(part.name());
-return switch (part.kind()) {
-case ENTITY -> "creation";
-case KEY -> "access key " + part.name();
-case INLINE -> "inline policy " + part.name();
-case ATTACHED -> "attachment of policy " + other;
-case GROUP -> "membership of group " + other;
-case TRUST -> "trust policy";
-case DOCUMENT -> "default version";
-case OTHER -> "removals or settings (name, tags, key status, versions)";
-};
-}
+    private String name(Part part) {
+        String other = account.byId(part.name()).map(Entity::name).orElse(part.name());
+        return switch (part.kind()) {
+            case ENTITY -> "creation";
+            case KEY -> "access key " + part.name();
+            case INLINE -> "inline policy " + part.name();
+            case ATTACHED -> "attachment of policy " + other;
+            case GROUP -> "membership of group " + other;
+            case TRUST -> "trust policy";
+            case DOCUMENT -> "default version";
+            case OTHER -> "removals or settings (name, tags, key status, versions)";
+        };
+    }
 
-private boolean denies(Entity entity) {
-return entity.details() instanceof Entity.Policy policy ? Leak.denies(policy.document())
-: entity.inline().values().stream().anyMatch(Leak::denies) || account.byIds(entity.attached()).anyMatch(this::denies);
-}
+    private boolean denies(Entity entity) {
+        return entity.details() instanceof Entity.Policy policy
+                ? Leak.denies(policy.document())
+                : entity.inline().values().stream().anyMatch(Leak::denies)
+                        || account.byIds(entity.attached()).anyMatch(this::denies);
+    }
 
-private static Set<String> without(Set<String> ids, String id) {
-return ids.stream().filter(other -> !other.equals(id)).collect(Collectors.toSet());
-}
+    private static Set<String> without(Set<String> ids, String id) {
+        return ids.stream().filter(other -> !other.equals(id)).collect(Collectors.toSet());
+    }
 
-/** Takes the key's parts out of one entity. */
-private final class Reduction {
-private final String arn;
-private final EntityAuthors recorded;
-private final Map<Part, Authorship> records;
-private final List<Finding> found = new ArrayList<>();
-private Entity entity;
+    /** Takes the key's parts out of one entity. */
+    private final class Reduction {
+        private final String arn;
+        private final EntityAuthors recorded;
+        private final Map<Part, Authorship> records;
+        private final List<Finding> found = new ArrayList<>();
+        private Entity entity;
 
-Reduction(Entity entity) {
-this.entity = entity;
-this.arn = account.arn(entity);
-this.recorded = account.authors(entity);
-this.records = new HashMap<>(recorded.parts());
-}
+        Reduction(Entity entity) {
+            this.entity = entity;
+            this.arn = account.arn(entity);
+            this.recorded = account.authors(entity);
+            this.records = new HashMap<>(recorded.parts());
+        }
 
-void run() {
-List<String> unknown = new ArrayList<>();
-Map<Part, String> parts = EntityAuthors.partsOf(entity);
-if (records.containsKey(Part.OTHER)) {
-parts.put(Part.OTHER, "");
-}
-parts.forEach((part, value) -> {
-Authorship of = recorded.of(part).verified(value, leak.now());
-if (leak.wrote(of) || (part.equals(Part.OTHER) && leak.touched(of))) {
-entity = revoke(part, value);
-} else if (leak.touched(of)) {
-found.add(Leak.editedSince(arn, name(part), value));
-} else if (leak.isUnknown(of)) {
-unknown.add(name(part));
-}
-});
-if (!unknown.isEmpty()) {
-found.add(new Finding(State.UNKNOWN, arn, String.join(", ", unknown)));
-}
-if (entity.details() instanceof Entity.Role role && leak.touched(recorded.of(Part.TRUST))) {
-found.add(new Finding(State.REVOCABLE, arn, "all sessions"));
-entity = entity.with(new Entity.Role(role.trust(), role.description(), role.maxSessionSeconds(), random.secret(), role.access()));
-}
-if (leak.wrote(recorded.of(Part.ENTITY)) && !isUsedByOthers()) {
-found.removeIf(finding -> !finding.isRevocable());
-found.addFirst(new Finding(State.REVOCABLE, arn, "the whole " + entity.kind().noun()));
-left.remove(entity.id());
-} else {
-left.put(entity.id(), entity);
-authors.put(entity.id(), new EntityAuthors(records));
-}
-findings.addAll(found);
-}
+        void run() {
+            List<String> unknown = new ArrayList<>();
+            Map<Part, String> parts = EntityAuthors.partsOf(entity);
+            if (records.containsKey(Part.OTHER)) {
+                parts.put(Part.OTHER, "");
+            }
+            parts.forEach((part, value) -> {
+                Authorship of = recorded.of(part).verified(value, leak.now());
+                if (leak.wrote(of) || (part.equals(Part.OTHER) && leak.touched(of))) {
+                    entity = revoke(part, value);
+                } else if (leak.touched(of)) {
+                    found.add(Leak.editedSince(arn, name(part), value));
+                } else if (leak.isUnknown(of)) {
+                    unknown.add(name(part));
+                }
+            });
+            if (!unknown.isEmpty()) {
+                found.add(new Finding(State.UNKNOWN, arn, String.join(", ", unknown)));
+            }
+            if (entity.details() instanceof Entity.Role role && leak.touched(recorded.of(Part.TRUST))) {
+                found.add(new Finding(State.REVOCABLE, arn, "all sessions"));
+                entity = entity.with(new Entity.Role(role.trust(), role.description(), role.maxSessionSeconds(),
+                        random.secret(), role.access()));
+            }
+            if (leak.wrote(recorded.of(Part.ENTITY)) && !isUsedByOthers()) {
+                found.removeIf(finding -> !finding.isRevocable());
+                found.addFirst(new Finding(State.REVOCABLE, arn, "the whole " + entity.kind().noun()));
+                left.remove(entity.id());
+            } else {
+                left.put(entity.id(), entity);
+                authors.put(entity.id(), new EntityAuthors(records));
+            }
+            findings.addAll(found);
+        }
 
-private boolean isUsedByOthers() {
-return switch (entity.details()) {
-case Entity.User user -> !user.keys().isEmpty();
-case Entity.Role _ -> !leak.wrote(recorded.of(Part.TRUST));
-case Entity.Group _, Entity.Policy _ -> left.values().stream()
-.anyMatch(other -> other.groups().contains(entity.id()) || other.attached().contains(entity.id()));
-};
-}
+        private boolean isUsedByOthers() {
+            return switch (entity.details()) {
+                case Entity.User user -> !user.keys().isEmpty();
+                case Entity.Role _ -> !leak.wrote(recorded.of(Part.TRUST));
+                case Entity.Group _,Entity.Policy _ -> left.values().stream()
+                        .anyMatch(other -> other.groups().contains(entity.id())
+                                || other.attached().contains(entity.id()));
+            };
+        }
 
-private Entity revoke(Part part, String value) {
-return switch (part.kind()) {
-case ENTITY -> review("the key created it, but others use it");
-case OTHER -> review(name(part) + ": the audit log has the changes");
-case KEY -> removed(part, entity.withKeys(entity.keys().stream().filter(key -> !key.id().equals(part.name())).toList()));
-case ATTACHED -> unlinked(part, entity.withAttached(without(entity.attached(), part.name())));
-case GROUP -> unlinked(part, entity.with(new Entity.User(without(entity.groups(), part.name()), entity.keys())));
-case INLINE -> {
-Map<String, String> inline = new HashMap<>(entity.inline());
-inline.put(part.name(), reduced(part, value, ""));
-inline.remove(part.name(), "");
-yield entity.withInline(inline);
-}
-case TRUST -> {
-Entity.Role role = entity.role();
-yield entity.with(new Entity.Role(reduced(part, value, TRUST_NOBODY), role.description(), role.maxSessionSeconds(), role.secret(), role.access()));
-}
-case DOCUMENT -> {
-Entity.Policy policy = entity.policy();
-String rest = reduced(part, value, NO_EFFECT);
-yield entity.with(new Entity.Policy(policy.description(), policy.versions().stream()
-.map(version -> version.number() == policy.defaultVersion() ? new Entity.Version(version.number(), rest, version.created()) : version).toList(),
-policy.defaultVersion(), policy.lastVersion()));
-}
-};
-}
+        private Entity revoke(Part part, String value) {
+            return switch (part.kind()) {
+                case ENTITY -> review("the key created it, but others use it");
+                case OTHER -> review(name(part) + ": the audit log has the changes");
+                case KEY -> removed(part,
+                        entity.withKeys(entity.keys().stream().filter(key -> !key.id().equals(part.name())).toList()));
+                case ATTACHED -> unlinked(part, entity.withAttached(without(entity.attached(), part.name())));
+                case GROUP ->
+                    unlinked(part, entity.with(new Entity.User(without(entity.groups(), part.name()), entity.keys())));
+                case INLINE -> {
+                    Map<String, String> inline = new HashMap<>(entity.inline());
+                    inline.put(part.name(), reduced(part, value, ""));
+                    inline.remove(part.name(), "");
+                    yield entity.withInline(inline);
+                }
+                case TRUST -> {
+                    Entity.Role role = entity.role();
+                    yield entity.with(new Entity.Role(reduced(part, value, TRUST_NOBODY), role.description(),
+                            role.maxSessionSeconds(), role.secret(), role.access()));
+                }
+                case DOCUMENT -> {
+                    Entity.Policy policy = entity.policy();
+                    String rest = reduced(part, value, NO_EFFECT);
+                    yield entity.with(new Entity.Policy(policy.description(), policy.versions().stream()
+                            .map(version -> version.number() == policy.defaultVersion()
+                                    ? new Entity.Version(version.number(), rest, version.created())
+                                    : version)
+                            .toList(),
+                            policy.defaultVersion(), policy.lastVersion()));
+                }
+            };
+        }
 
-private String reduced(Part part, String document, String empty) {
-Optional<String> rest = Leak.withoutAllows(arn, name(part), document, found);
-records.put(part, Authorship.NONE.rewritten(rest.orElse(empty), rest.isPresent() ? recorded.of(part).last() : Lineage.NONE));
-return rest.orElse(empty);
-}
+        private String reduced(Part part, String document, String empty) {
+            Optional<String> rest = Leak.withoutAllows(arn, name(part), document, found);
+            records.put(part, Authorship.NONE.rewritten(rest.orElse(empty),
+                    rest.isPresent() ? recorded.of(part).last() : Lineage.NONE));
+            return rest.orElse(empty);
+        }
 
-private Entity unlinked(Part part, Entity without) {
-return account.byId(part.name()).filter(AccountRevocation.this::denies).isPresent()
-? review(name(part) + ": it also denies, so removing it could widen access") : removed(part, without);
-}
+        private Entity unlinked(Part part, Entity without) {
+            return account.byId(part.name()).filter(AccountRevocation.this::denies).isPresent()
+                    ? review(name(part) + ": it also denies, so removing it could widen access")
+                    : removed(part, without);
+        }
 
-private Entity removed(Part part, Entity without) {
-found.add(new Finding(State.REVOCABLE, arn, name(part)));
-records.remove(part);
-return without;
-}
+        private Entity removed(Part part, Entity without) {
+            found.add(new Finding(State.REVOCABLE, arn, name(part)));
+            records.remove(part);
+            return without;
+        }
 
-private Entity review(String what) {
-found.add(new Finding(State.REVIEW, arn, what));
-return entity;
-}
-}
+        private Entity review(String what) {
+            found.add(new Finding(State.REVIEW, arn, what));
+            return entity;
+        }
+    }
 }

@@ -7,22 +7,22 @@ package io.spillway.identity.leak;
  * @param document the policy or ACL before a revocation; empty if it is none
  */
 public record Finding(State state, String subject, String what, String document) {
-public enum State {
-/** A revocation removes it. */
-REVOCABLE,
-/** A revocation has removed it. */
-REVOKED,
-/** The key had a part in it, but it cannot be undone safely. */
-REVIEW,
-/** Its author is not recorded. */
-UNKNOWN
-}
+    public enum State {
+        /** A revocation removes it. */
+        REVOCABLE,
+        /** A revocation has removed it. */
+        REVOKED,
+        /** The key had a part in it, but it cannot be undone safely. */
+        REVIEW,
+        /** Its author is not recorded. */
+        UNKNOWN
+    }
 
-Finding(State state, String subject, String what) {
-this(state, subject, what, "");
-}
+    Finding(State state, String subject, String what) {
+        this(state, subject, what, "");
+    }
 
-boolean isRevocable() {
-return state == State.REVOCABLE;
-}
+    boolean isRevocable() {
+        return state == State.REVOCABLE;
+    }
 }

@@ -14,15 +14,16 @@ import io.spillway.cluster.api.name.AccountName;
  * @param authors by entity ID
  * @param bytes of their documents
  */
-public record AccountEntities(AccountName name, String revision, Map<String, Entity> entities, Map<String, EntityAuthors> authors, long bytes) {
+public record AccountEntities(AccountName name, String revision, Map<String, Entity> entities,
+        Map<String, EntityAuthors> authors, long bytes) {
     public AccountEntities {
         entities = Map.copyOf(entities);
-authors = Map.copyOf(authors);
-}
+        authors = Map.copyOf(authors);
+    }
 
-public EntityAuthors authors(Entity entity) {
-return authors.getOrDefault(entity.id(), EntityAuthors.NONE);
-}
+    public EntityAuthors authors(Entity entity) {
+        return authors.getOrDefault(entity.id(), EntityAuthors.NONE);
+    }
 
     public Stream<Entity> all(EntityKind kind) {
         return entities.values().stream().filter(entity -> entity.kind() == kind);

@@ -24,8 +24,8 @@ public final class EntityStore {
     private static final int MAX_TOTAL_BYTES = 8 << 20;
     /** Deactivating a key adds a byte, and must work at the limits. */
     private static final int MINOR_GROWTH = 16;
-/** With the largest entity, it fits one log entry. */
-private static final int MAX_AUTHORS_BYTES = 20 << 10;
+    /** With the largest entity, it fits one log entry. */
+    private static final int MAX_AUTHORS_BYTES = 20 << 10;
 
     private final SealedIdentities documents;
     private volatile Snapshot snapshot = new Snapshot(new Object(), Map.of(), Map.of(), Set.of());
@@ -96,61 +96,65 @@ private static final int MAX_AUTHORS_BYTES = 20 << 10;
         boolean revokes = growth <= MINOR_GROWTH
                 && account.byId(entity.id()).filter(old -> !old.keys().equals(entity.keys())).isPresent();
         EntityAuthors former = account.authors(entity);
-EntityAuthors authors = documents.recordsAuthors() ? former.after(account.byId(entity.id()), entity, author, now) : former;
-int authorBytes = bytes(authors.encode());
-int totalGrowth = growth + authorBytes - bytes(former.encode());
-try {
-if (totalGrowth > 0) {
-requireRoom("one entity", bytes(document), SealedIdentities.MAX_DOCUMENT_BYTES);
-requireRoom("one account", account.bytes() + totalGrowth, MAX_ACCOUNT_BYTES);
-requireRoom("all accounts", accounts().stream().mapToLong(AccountEntities::bytes).sum() + totalGrowth, MAX_TOTAL_BYTES);
-}
-} catch (IamException full) {
-if (growth > 0 && !revokes) {
-throw full;
-}
-authorBytes = Integer.MAX_VALUE;
-}
-if (authorBytes > MAX_AUTHORS_BYTES) {
-authors = former.after(account.byId(entity.id()), entity, Lineage.of(Lineage.UNKNOWN, now), now);
-}
-return write(account, rows(entity.id(), document, authors));
-}
+        EntityAuthors authors = documents.recordsAuthors()
+                ? former.after(account.byId(entity.id()), entity, author, now)
+                : former;
+        int authorBytes = bytes(authors.encode());
+        int totalGrowth = growth + authorBytes - bytes(former.encode());
+        try {
+            if (totalGrowth > 0) {
+                requireRoom("one entity", bytes(document), SealedIdentities.MAX_DOCUMENT_BYTES);
+                requireRoom("one account", account.bytes() + totalGrowth, MAX_ACCOUNT_BYTES);
+                requireRoom("all accounts", accounts().stream().mapToLong(AccountEntities::bytes).sum() + totalGrowth,
+                        MAX_TOTAL_BYTES);
+            }
+        } catch (IamException full) {
+            if (growth > 0 && !revokes) {
+                throw full;
+            }
+            authorBytes = Integer.MAX_VALUE;
+        }
+        if (authorBytes > MAX_AUTHORS_BYTES) {
+            authors = former.after(account.byId(entity.id()), entity, Lineage.of(Lineage.UNKNOWN, now), now);
+        }
+        return write(account, rows(entity.id(), document, authors));
+    }
 
-/** Removes an entity; false if the account has changed since this snapshot of it. */
-public boolean remove(AccountEntities account, Entity entity) throws IamException {
-return write(account, rows(entity.id(), "", EntityAuthors.NONE));
-}
+    /** Removes an entity; false if the account has changed since this snapshot of it. */
+    public boolean remove(AccountEntities account, Entity entity) throws IamException {
+        return write(account, rows(entity.id(), "", EntityAuthors.NONE));
+    }
 
-/**
- * Stores what is left of an account after a revocation, regardless of the limits; false if the account has changed since this snapshot.
- *
- * @param authors of the entities that have changed
- */
-public boolean reduce(AccountEntities account, Map<String, Entity> left, Map<String, EntityAuthors> authors) throws IamException {
-Map<String, String> rows = new LinkedHashMap<>();
-account.entities().forEach((id, before) -> {
-Entity after = left.get(id);
-if (after == null) {
-rows.putAll(rows(id, "", EntityAuthors.NONE));
-} else if (!after.equals(before)) {
-rows.putAll(rows(id, StoredJson.encode(after), authors.getOrDefault(id, account.authors(before))));
-}
-});
-return rows.isEmpty() || write(account, rows);
-}
+    /**
+     * Stores what is left of an account after a revocation, regardless of the limits; false if the account has changed since this snapshot.
+     *
+     * @param authors of the entities that have changed
+     */
+    public boolean reduce(AccountEntities account, Map<String, Entity> left, Map<String, EntityAuthors> authors)
+            throws IamException {
+        Map<String, String> rows = new LinkedHashMap<>();
+        account.entities().forEach((id, before) -> {
+            Entity after = left.get(id);
+            if (after == null) {
+                rows.putAll(rows(id, "", EntityAuthors.NONE));
+            } else if (!after.equals(before)) {
+                rows.putAll(rows(id, StoredJson.encode(after), authors.getOrDefault(id, account.authors(before))));
+            }
+        });
+        return rows.isEmpty() || write(account, rows);
+    }
 
-/** The entity comes first: if a large revocation is interrupted, what is left still has its record. */
-private Map<String, String> rows(String id, String document, EntityAuthors authors) {
-Map<String, String> rows = new LinkedHashMap<>(Map.of(id, document));
-if (documents.recordsAuthors()) {
-rows.put(id + Authorship.SUFFIX, authors.encode());
-}
-return rows;
-}
+    /** The entity comes first: if a large revocation is interrupted, what is left still has its record. */
+    private Map<String, String> rows(String id, String document, EntityAuthors authors) {
+        Map<String, String> rows = new LinkedHashMap<>(Map.of(id, document));
+        if (documents.recordsAuthors()) {
+            rows.put(id + Authorship.SUFFIX, authors.encode());
+        }
+        return rows;
+    }
 
-private boolean write(AccountEntities account, Map<String, String> rows) throws IamException {
-Optional<String> primary = documents.primaryElsewhere(account.name());
+    private boolean write(AccountEntities account, Map<String, String> rows) throws IamException {
+        Optional<String> primary = documents.primaryElsewhere(account.name());
         if (primary.isPresent()) {
             throw new IamException(Code.ACCESS_DENIED,
                     "This site is a standby; make the change at site " + primary.get() + ".");
@@ -207,15 +211,16 @@ Optional<String> primary = documents.primaryElsewhere(account.name());
     }
 
     private static AccountEntities decode(AccountName name, String revision, Map<String, String> stored) {
-Map<String, Entity> entities = new HashMap<>();
-Map<String, EntityAuthors> authors = new HashMap<>();
-stored.forEach((id, text) -> {
-if (id.endsWith(Authorship.SUFFIX)) {
-authors.put(id.replace(Authorship.SUFFIX, ""), EntityAuthors.decode(text));
-} else {
-entities.put(id, StoredJson.decode(text, Entity.class));
-}
-});
-return new AccountEntities(name, revision, entities, authors, stored.values().stream().mapToLong(EntityStore::bytes).sum());
+        Map<String, Entity> entities = new HashMap<>();
+        Map<String, EntityAuthors> authors = new HashMap<>();
+        stored.forEach((id, text) -> {
+            if (id.endsWith(Authorship.SUFFIX)) {
+                authors.put(id.replace(Authorship.SUFFIX, ""), EntityAuthors.decode(text));
+            } else {
+                entities.put(id, StoredJson.decode(text, Entity.class));
+            }
+        });
+        return new AccountEntities(name, revision, entities, authors,
+                stored.values().stream().mapToLong(EntityStore::bytes).sum());
     }
 }

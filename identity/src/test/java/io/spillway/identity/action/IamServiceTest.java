@@ -40,8 +40,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class IamServiceTest implements IamService.Observer {
     private static final IamApi.Signer OWNER = new IamApi.Signer("OWNER", Optional.empty());
     private static final IamApi.Signer LEAKED = new IamApi.Signer("LEAKED", Optional.empty());
-private static final String ADMIN = "arn:aws:iam::aws:policy/AdministratorAccess";
-private static final String TRUST = """
+    private static final String ADMIN = "arn:aws:iam::aws:policy/AdministratorAccess";
+    private static final String TRUST = """
             {"Version": "2012-10-17", "Statement": [
               {"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": "arn:aws:iam::default:root"}}]}""";
     private static final String MAY_ASSUME = """
@@ -52,8 +52,8 @@ private static final String TRUST = """
     private boolean auditWorks = true;
     private DirectoryEngine directory;
     private IamService iam;
-private SealedIdentities documents;
-private LeakedKeys leaks;
+    private SealedIdentities documents;
+    private LeakedKeys leaks;
     private IamApi.Signer user;
 
     @BeforeEach
@@ -64,9 +64,9 @@ private LeakedKeys leaks;
         var keys = SealedAccessKeys.open(directory, directory::accessKeys, master, () -> now, "none");
         keys.add(new AccessKey(OWNER.accessKeyId(), new Secret("hush"), new AccountName("default")), Optional.empty());
         keys.add(new AccessKey(LEAKED.accessKeyId(), new Secret("known"), AccountName.DEFAULT), Optional.empty());
-documents = new SealedIdentities(directory, master);
-var store = new EntityStore(documents);
-leaks = new LeakedKeys(store, keys, directory, random, () -> now);
+        documents = new SealedIdentities(directory, master);
+        var store = new EntityStore(documents);
+        leaks = new LeakedKeys(store, keys, directory, random, () -> now);
         var noProviders = new SsoSettings(Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(),
                 Duration.ofHours(1));
         iam = new IamService(store, new Authenticator(keys, store, () -> now),
@@ -187,105 +187,116 @@ leaks = new LeakedKeys(store, keys, directory, random, () -> now);
                 .isEqualTo("iam:CreateAccessKey {AccessKeyId=" + user.accessKeyId() + ", UserName=backup}");
     }
 
-private IamApi.Signer administrator(IamApi.Signer creator, String name) throws IamException {
-call(creator, "CreateUser", Map.of("UserName", name));
-call(creator, "AttachUserPolicy", Map.of("UserName", name, "PolicyArn", ADMIN));
-return signer(call(creator, "CreateAccessKey", Map.of("UserName", name)).get("AccessKey"));
-}
+    private IamApi.Signer administrator(IamApi.Signer creator, String name) throws IamException {
+        call(creator, "CreateUser", Map.of("UserName", name));
+        call(creator, "AttachUserPolicy", Map.of("UserName", name, "PolicyArn", ADMIN));
+        return signer(call(creator, "CreateAccessKey", Map.of("UserName", name)).get("AccessKey"));
+    }
 
-private List<String> revoke(IamApi.Signer key, Instant since) throws Exception {
-return leaks.revoke(NamespaceName.DEFAULT, key.accessKeyId(), since).stream()
-.map(found -> found.state() + " " + found.subject().replace("arn:aws:iam::default:", "") + " " + found.what().split("[:(]", 2)[0].strip()).toList();
-}
+    private List<String> revoke(IamApi.Signer key, Instant since) throws Exception {
+        return leaks.revoke(NamespaceName.DEFAULT, key.accessKeyId(), since).stream()
+                .map(found -> found.state() + " " + found.subject().replace("arn:aws:iam::default:", "") + " "
+                        + found.what().split("[:(]", 2)[0].strip())
+                .toList();
+    }
 
-private void assertRevoked(IamApi.Signer... signers) {
-for (IamApi.Signer signer : signers) {
-assertRefused(IamException.Code.INVALID_TOKEN, signer, "GetCallerIdentity", Map.of());
-}
-}
+    private void assertRevoked(IamApi.Signer... signers) {
+        for (IamApi.Signer signer : signers) {
+            assertRefused(IamException.Code.INVALID_TOKEN, signer, "GetCallerIdentity", Map.of());
+        }
+    }
 
-@Test
-void aRevocationFollowsDeletedKeysAndSessionsAndLeavesTheRestAsItWas() throws Exception {
-call(OWNER, "AttachRolePolicy", Map.of("RoleName", "reader", "PolicyArn", ADMIN));
-Map<String, String> before = documents.documents(AccountName.DEFAULT);
-IamApi.Signer child = administrator(LEAKED, "child");
-IamApi.Signer session = signer(call(child, "AssumeRole", Map.of("RoleArn", "arn:aws:iam::default:role/reader", "RoleSessionName", "mine")).get("Credentials"));
-IamApi.Signer grandchild = administrator(session, "grandchild");
-call(grandchild, "DeleteAccessKey", Map.of("UserName", "child", "AccessKeyId", child.accessKeyId()));
-IamApi.Signer planted = signer(call(grandchild, "CreateAccessKey", Map.of("UserName", "backup")).get("AccessKey"));
-call(grandchild, "CreateGroup", Map.of("GroupName", "g"));
-call(grandchild, "AddUserToGroup", Map.of("GroupName", "g", "UserName", "backup"));
-call(grandchild, "CreatePolicy", Map.of("PolicyName", "m", "PolicyDocument", MAY_ASSUME));
-call(grandchild, "AttachUserPolicy", Map.of("UserName", "backup", "PolicyArn", "arn:aws:iam::default:policy/m"));
-call(grandchild, "CreateRole", Map.of("RoleName", "door", "AssumeRolePolicyDocument", TRUST));
+    @Test
+    void aRevocationFollowsDeletedKeysAndSessionsAndLeavesTheRestAsItWas() throws Exception {
+        call(OWNER, "AttachRolePolicy", Map.of("RoleName", "reader", "PolicyArn", ADMIN));
+        Map<String, String> before = documents.documents(AccountName.DEFAULT);
+        IamApi.Signer child = administrator(LEAKED, "child");
+        IamApi.Signer session = signer(call(child, "AssumeRole",
+                Map.of("RoleArn", "arn:aws:iam::default:role/reader", "RoleSessionName", "mine")).get("Credentials"));
+        IamApi.Signer grandchild = administrator(session, "grandchild");
+        call(grandchild, "DeleteAccessKey", Map.of("UserName", "child", "AccessKeyId", child.accessKeyId()));
+        IamApi.Signer planted = signer(
+                call(grandchild, "CreateAccessKey", Map.of("UserName", "backup")).get("AccessKey"));
+        call(grandchild, "CreateGroup", Map.of("GroupName", "g"));
+        call(grandchild, "AddUserToGroup", Map.of("GroupName", "g", "UserName", "backup"));
+        call(grandchild, "CreatePolicy", Map.of("PolicyName", "m", "PolicyDocument", MAY_ASSUME));
+        call(grandchild, "AttachUserPolicy",
+                Map.of("UserName", "backup", "PolicyArn", "arn:aws:iam::default:policy/m"));
+        call(grandchild, "CreateRole", Map.of("RoleName", "door", "AssumeRolePolicyDocument", TRUST));
 
-assertThat(revoke(LEAKED, Instant.EPOCH)).allMatch(line -> line.startsWith("REVOKED"));
-assertRevoked(LEAKED, grandchild, planted);
-assertThat(documents.documents(AccountName.DEFAULT)).isEqualTo(before);
-}
+        assertThat(revoke(LEAKED, Instant.EPOCH)).allMatch(line -> line.startsWith("REVOKED"));
+        assertRevoked(LEAKED, grandchild, planted);
+        assertThat(documents.documents(AccountName.DEFAULT)).isEqualTo(before);
+    }
 
-@Test
-void aRewrittenTrustPolicyLosesItsSessionsAndWhatTheyCreated() throws Exception {
-call(OWNER, "AttachRolePolicy", Map.of("RoleName", "reader", "PolicyArn", ADMIN));
-call(LEAKED, "UpdateAssumeRolePolicy", Map.of("RoleName", "reader", "PolicyDocument", TRUST.replace("root", "user/backup")));
-IamApi.Signer session = assumeRole();
-IamApi.Signer created = administrator(session, "created");
+    @Test
+    void aRewrittenTrustPolicyLosesItsSessionsAndWhatTheyCreated() throws Exception {
+        call(OWNER, "AttachRolePolicy", Map.of("RoleName", "reader", "PolicyArn", ADMIN));
+        call(LEAKED, "UpdateAssumeRolePolicy",
+                Map.of("RoleName", "reader", "PolicyDocument", TRUST.replace("root", "user/backup")));
+        IamApi.Signer session = assumeRole();
+        IamApi.Signer created = administrator(session, "created");
 
-assertThat(revoke(LEAKED, Instant.EPOCH)).contains("REVOKED role/reader trust policy", "REVOKED role/reader all sessions");
-assertRevoked(session, created);
-assertThatThrownBy(this::assumeRole).isInstanceOfSatisfying(IamException.class, e -> assertThat(e.code()).isEqualTo(IamException.Code.ACCESS_DENIED));
-}
+        assertThat(revoke(LEAKED, Instant.EPOCH)).contains("REVOKED role/reader trust policy",
+                "REVOKED role/reader all sessions");
+        assertRevoked(session, created);
+        assertThatThrownBy(this::assumeRole).isInstanceOfSatisfying(IamException.class,
+                e -> assertThat(e.code()).isEqualTo(IamException.Code.ACCESS_DENIED));
+    }
 
-@Test
-void aRevocationWidensNoAccessAndNamesWhatItLeaves() throws Exception {
-String deny = MAY_ASSUME.replace("Allow", "Deny").replace("sts:AssumeRole", "iam:ListRoles");
-IamApi.Signer anna = administrator(OWNER, "anna");
-call(OWNER, "CreatePolicy", Map.of("PolicyName", "limit", "PolicyDocument", deny));
-call(LEAKED, "AttachUserPolicy", Map.of("UserName", "anna", "PolicyArn", "arn:aws:iam::default:policy/limit"));
-call(LEAKED, "PutUserPolicy", Map.of("UserName", "anna", "PolicyName", "edited", "PolicyDocument", MAY_ASSUME));
-call(OWNER, "PutUserPolicy", Map.of("UserName", "anna", "PolicyName", "edited", "PolicyDocument", MAY_ASSUME + " "));
-call(LEAKED, "CreatePolicy", Map.of("PolicyName", "used", "PolicyDocument", MAY_ASSUME.replace("sts:AssumeRole", "iam:*")));
-call(OWNER, "AttachUserPolicy", Map.of("UserName", "backup", "PolicyArn", "arn:aws:iam::default:policy/used"));
-call(LEAKED, "UpdateUser", Map.of("UserName", "backup", "NewUserName", "boss"));
+    @Test
+    void aRevocationWidensNoAccessAndNamesWhatItLeaves() throws Exception {
+        String deny = MAY_ASSUME.replace("Allow", "Deny").replace("sts:AssumeRole", "iam:ListRoles");
+        IamApi.Signer anna = administrator(OWNER, "anna");
+        call(OWNER, "CreatePolicy", Map.of("PolicyName", "limit", "PolicyDocument", deny));
+        call(LEAKED, "AttachUserPolicy", Map.of("UserName", "anna", "PolicyArn", "arn:aws:iam::default:policy/limit"));
+        call(LEAKED, "PutUserPolicy", Map.of("UserName", "anna", "PolicyName", "edited", "PolicyDocument", MAY_ASSUME));
+        call(OWNER, "PutUserPolicy",
+                Map.of("UserName", "anna", "PolicyName", "edited", "PolicyDocument", MAY_ASSUME + " "));
+        call(LEAKED, "CreatePolicy",
+                Map.of("PolicyName", "used", "PolicyDocument", MAY_ASSUME.replace("sts:AssumeRole", "iam:*")));
+        call(OWNER, "AttachUserPolicy", Map.of("UserName", "backup", "PolicyArn", "arn:aws:iam::default:policy/used"));
+        call(LEAKED, "UpdateUser", Map.of("UserName", "backup", "NewUserName", "boss"));
 
-assertThat(revoke(LEAKED, Instant.EPOCH)).containsExactlyInAnyOrder("REVOKED policy/used default version",
-"REVIEW policy/used the key created it, but others use it", "REVIEW user/anna attachment of policy limit",
-"REVIEW user/anna inline policy edited", "REVIEW user/boss removals or settings");
-assertRefused(IamException.Code.ACCESS_DENIED, anna, "ListRoles", Map.of());
-assertRefused(IamException.Code.ACCESS_DENIED, user, "ListRoles", Map.of());
-assertThat(assumeRole().sessionToken()).isPresent();
-}
+        assertThat(revoke(LEAKED, Instant.EPOCH)).containsExactlyInAnyOrder("REVOKED policy/used default version",
+                "REVIEW policy/used the key created it, but others use it",
+                "REVIEW user/anna attachment of policy limit",
+                "REVIEW user/anna inline policy edited", "REVIEW user/boss removals or settings");
+        assertRefused(IamException.Code.ACCESS_DENIED, anna, "ListRoles", Map.of());
+        assertRefused(IamException.Code.ACCESS_DENIED, user, "ListRoles", Map.of());
+        assertThat(assumeRole().sessionToken()).isPresent();
+    }
 
-@Test
-void whatAKeyCreatedBeforeItLeakedStays() throws Exception {
-IamApi.Signer leaked = administrator(OWNER, "terraform");
-IamApi.Signer early = administrator(leaked, "early");
-now = now.plusSeconds(1);
-IamApi.Signer ofEarly = administrator(early, "of-early");
-IamApi.Signer late = administrator(leaked, "late");
+    @Test
+    void whatAKeyCreatedBeforeItLeakedStays() throws Exception {
+        IamApi.Signer leaked = administrator(OWNER, "terraform");
+        IamApi.Signer early = administrator(leaked, "early");
+        now = now.plusSeconds(1);
+        IamApi.Signer ofEarly = administrator(early, "of-early");
+        IamApi.Signer late = administrator(leaked, "late");
 
-assertThat(revoke(leaked, now)).allMatch(line -> line.startsWith("REVOKED user/late"));
-assertRevoked(leaked, late);
-assertThat((List<?>) call(ofEarly, "ListUsers", Map.of()).get("Users")).hasSize(4);
-}
+        assertThat(revoke(leaked, now)).allMatch(line -> line.startsWith("REVOKED user/late"));
+        assertRevoked(leaked, late);
+        assertThat((List<?>) call(ofEarly, "ListUsers", Map.of()).get("Users")).hasSize(4);
+    }
 
-@Test
-void entitiesFromAnOlderSiteAndWhatTheyCreateAreOfUnknownOrigin() throws Exception {
-IamApi.Signer old = administrator(LEAKED, "old");
-documents.takeOver(documents.share(_ -> true).orElseThrow(), _ -> true);
-administrator(old, "new");
+    @Test
+    void entitiesFromAnOlderSiteAndWhatTheyCreateAreOfUnknownOrigin() throws Exception {
+        IamApi.Signer old = administrator(LEAKED, "old");
+        documents.takeOver(documents.share(_ -> true).orElseThrow(), _ -> true);
+        administrator(old, "new");
 
-assertThat(revoke(LEAKED, Instant.EPOCH)).hasSize(4).allMatch(line -> line.startsWith("UNKNOWN"));
-}
+        assertThat(revoke(LEAKED, Instant.EPOCH)).hasSize(4).allMatch(line -> line.startsWith("UNKNOWN"));
+    }
 
-@Test
-void aLongChainOfKeysHidesNothing() throws Exception {
-List<IamApi.Signer> chain = new ArrayList<>(List.of(LEAKED));
-for (int i = 1; i <= 19; i++) {
-now = now.plusSeconds(1);
-chain.add(administrator(chain.getLast(), "u" + i));
-}
-assertThat(revoke(chain.get(9), Instant.EPOCH)).anyMatch(line -> line.startsWith("UNKNOWN user/u19"));
-assertThat(revoke(LEAKED, Instant.EPOCH)).contains("REVOKED user/u19 the whole user");
-}
+    @Test
+    void aLongChainOfKeysHidesNothing() throws Exception {
+        List<IamApi.Signer> chain = new ArrayList<>(List.of(LEAKED));
+        for (int i = 1; i <= 19; i++) {
+            now = now.plusSeconds(1);
+            chain.add(administrator(chain.getLast(), "u" + i));
+        }
+        assertThat(revoke(chain.get(9), Instant.EPOCH)).anyMatch(line -> line.startsWith("UNKNOWN user/u19"));
+        assertThat(revoke(LEAKED, Instant.EPOCH)).contains("REVOKED user/u19 the whole user");
+    }
 }

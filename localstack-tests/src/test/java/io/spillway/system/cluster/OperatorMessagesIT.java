@@ -86,16 +86,19 @@ class OperatorMessagesIT {
             assertThat(audit(nodes, follower).path("unreadNodes")).hasSize(1);
             assertThat(audit(nodes, follower).toString()).containsSubsequence("afterwards", "at-follower", "at-leader");
 
-int third = (leader + 2) % 3;
-nodes.node(third).kill();
-var alone = CommandLine.of(nodes.data(follower));
-Poll.awaitThat("an entry without a quorum", TIMEOUT, () -> alone.run("key disable NO-QUORUM").code() != 0
-&& alone.run("cluster audit").out().contains("NO-QUORUM"));
-assertThat(alone.run("cluster audit --search at-leader")).matches(run -> run.code() == 4)
-.extracting(CommandProcess::out).asString().contains("at-leader").doesNotContain("at-follower");
-nodes.restart(leader);
-assertThat(Poll.until(TIMEOUT, () -> Optional.of(Files.readString(nodes.data(leader).resolve("cluster-audit"))).filter(copy -> copy.contains("NO-QUORUM")), () -> true)).as("its copy, without a read").isPresent();
-nodes.restart(third);
+            int third = (leader + 2) % 3;
+            nodes.node(third).kill();
+            var alone = CommandLine.of(nodes.data(follower));
+            Poll.awaitThat("an entry without a quorum", TIMEOUT, () -> alone.run("key disable NO-QUORUM").code() != 0
+                    && alone.run("cluster audit").out().contains("NO-QUORUM"));
+            assertThat(alone.run("cluster audit --search at-leader")).matches(run -> run.code() == 4)
+                    .extracting(CommandProcess::out).asString().contains("at-leader").doesNotContain("at-follower");
+            nodes.restart(leader);
+            assertThat(Poll.until(TIMEOUT,
+                    () -> Optional.of(Files.readString(nodes.data(leader).resolve("cluster-audit")))
+                            .filter(copy -> copy.contains("NO-QUORUM")),
+                    () -> true)).as("its copy, without a read").isPresent();
+            nodes.restart(third);
             assertThat(Poll.until(TIMEOUT, () -> Optional.of(audit(nodes, follower))
                     .filter(log -> log.has("changes") && log.path("unreadNodes").isEmpty()), () -> true).orElseThrow()
                     .toString())

@@ -30,22 +30,28 @@ class IamIT {
             assertThat(CommandProcess.within("identity", "list", "--data", data).out())
                     .contains("arn:aws:iam::default:user/alice");
             assertThat(data.resolve("logs/audit.log")).content().contains("iam:CreateUser");
-IdentityScripts.run("leak.py", node, data);
-revokeTheLeakedKey(node, data);
-}
-}
+            IdentityScripts.run("leak.py", node, data);
+            revokeTheLeakedKey(node, data);
+        }
+    }
 
-private void revokeTheLeakedKey(ApplianceProcess node, Path data) throws Exception {
-String key = leakedKey();
-assertThat(CommandProcess.within("key", "revoke", key, "--data", data).err()).contains("user/child", "Nothing was done");
-assertThat(CommandProcess.within("key", "revoke", "TYPO", "--yes", "--data", data).err()).contains("no access key TYPO");
-CommandProcess revocation = CommandProcess.within("key", "revoke", key, "--yes", "--data", data);
-assertThat(revocation.out().replaceAll("\\s+", " ")).as(revocation.err()).containsSubsequence("Revoked:", "user/child", "by-acl", "by-policy",
-"NOT revoked", "public-access-block", "Deny statements stay", "NOT revoked", "object ACLs", "Not traced").doesNotContain("by-owner");
-assertThat(revocation.code()).isEqualTo(4);
-IdentityScripts.run("leak.py", node, data);
-assertThat(CommandProcess.within("cluster", "audit", "--search", key, "--data", data).out()).contains(key + "/revoke").doesNotContain("TYPO");
-}
+    private void revokeTheLeakedKey(ApplianceProcess node, Path data) throws Exception {
+        String key = leakedKey();
+        assertThat(CommandProcess.within("key", "revoke", key, "--data", data).err()).contains("user/child",
+                "Nothing was done");
+        assertThat(CommandProcess.within("key", "revoke", "TYPO", "--yes", "--data", data).err())
+                .contains("no access key TYPO");
+        CommandProcess revocation = CommandProcess.within("key", "revoke", key, "--yes", "--data", data);
+        assertThat(revocation.out().replaceAll("\\s+", " ")).as(revocation.err())
+                .containsSubsequence("Revoked:", "user/child", "by-acl", "by-policy",
+                        "NOT revoked", "public-access-block", "Deny statements stay", "NOT revoked", "object ACLs",
+                        "Not traced")
+                .doesNotContain("by-owner");
+        assertThat(revocation.code()).isEqualTo(4);
+        IdentityScripts.run("leak.py", node, data);
+        assertThat(CommandProcess.within("cluster", "audit", "--search", key, "--data", data).out())
+                .contains(key + "/revoke").doesNotContain("TYPO");
+    }
 
     @Test
     @Tag("faults")
@@ -57,7 +63,7 @@ assertThat(CommandProcess.within("cluster", "audit", "--search", key, "--data", 
             IdentityScripts.run("iam.py", node, data,
                     PythonTool.installed("aws_cli", "/clients/aws_cli.lock").python());
             IdentityScripts.run("leak.py", node, data);
-before = CommandProcess.within("identity", "list", "--data", data).out();
+            before = CommandProcess.within("identity", "list", "--data", data).out();
             assertThat(CommandProcess
                     .within("target", "add", "cold", "--type", "directory", "--path", cold, "--data", data).code())
                     .isZero();
@@ -70,7 +76,7 @@ before = CommandProcess.within("identity", "list", "--data", data).out();
         try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(restored))) {
             assertThat(CommandProcess.within("identity", "list", "--data", restored).out()).contains("user/alice")
                     .isEqualTo(before);
-revokeTheLeakedKey(node, restored);
+            revokeTheLeakedKey(node, restored);
         }
     }
 
@@ -82,7 +88,7 @@ revokeTheLeakedKey(node, restored);
         try (ApplianceProcess paris = ApplianceProcess.start(ApplianceProcess.Launch.on(data));
                 ApplianceProcess lyon = ApplianceProcess.start(ApplianceProcess.Launch.on(there))) {
             IdentityScripts.run("keyless.py", paris, data);
-IdentityScripts.run("leak.py", paris, data);
+            IdentityScripts.run("leak.py", paris, data);
             String invitation = new ObjectMapper()
                     .readTree(CommandProcess.within("site", "invite", "--data", there, "--json").out()).get("token")
                     .asText();
@@ -93,11 +99,14 @@ IdentityScripts.run("leak.py", paris, data);
                     () -> CommandProcess.within("identity", "list", "--data", there).out()
                             .contains("keyless:user/erin"));
             assertThat(CommandProcess.within("site", "status", "--data", data).out()).doesNotContain("IAM");
-String key = leakedKey();
-String trace = CommandProcess.within("key", "trace", key, "--data", data).out();
-assertThat(trace).contains("user/child", "by-policy");
-Poll.awaitThat("the same trace at the standby", Duration.ofMinutes(2), () -> CommandProcess.within("key", "trace", key, "--data", there).out().equals(trace));
-assertThat(CommandProcess.within("key", "revoke", key, "--yes", "--data", there).err()).contains("nothing was revoked");
+            assertThat(CommandProcess.within("site", "replicate", "by-*", "--data", data).code()).isZero();
+            String key = leakedKey();
+            String trace = CommandProcess.within("key", "trace", key, "--data", data).out();
+            assertThat(trace).contains("user/child", "by-policy");
+            Poll.awaitThat("the same trace at the standby", Duration.ofMinutes(2),
+                    () -> CommandProcess.within("key", "trace", key, "--data", there).out().equals(trace));
+            assertThat(CommandProcess.within("key", "revoke", key, "--yes", "--data", there).err())
+                    .contains("nothing was revoked");
         }
     }
 
@@ -119,7 +128,7 @@ assertThat(CommandProcess.within("key", "revoke", key, "--yes", "--data", there)
         }
     }
 
-private String leakedKey() throws IOException {
-return new ObjectMapper().readTree(folder.resolve("leak.json").toFile()).at("/leaked/AccessKeyId").asText();
-}
+    private String leakedKey() throws IOException {
+        return new ObjectMapper().readTree(folder.resolve("leak.json").toFile()).at("/leaked/AccessKeyId").asText();
+    }
 }

@@ -177,7 +177,8 @@ public final class SealedIdentities implements SecretStore {
         return isSupported()
                 ? Optional.of(revisions().keySet().stream().filter(accounts)
                         .collect(Collectors.toMap(AccountName::value,
-                                account -> intactDocuments(account).map(SealedIdentities::withoutAuthors).orElse(WITHHELD))))
+                                account -> intactDocuments(account).map(SealedIdentities::withoutAuthors)
+                                        .orElse(WITHHELD))))
                 : Optional.empty();
     }
 
@@ -214,16 +215,16 @@ public final class SealedIdentities implements SecretStore {
     }
 
     /** A standby below format level 25 would take these records for entities. */
-private static Map<String, String> withoutAuthors(Map<String, String> documents) {
-documents.keySet().removeIf(id -> id.endsWith(Authorship.SUFFIX));
-return documents;
-}
+    private static Map<String, String> withoutAuthors(Map<String, String> documents) {
+        documents.keySet().removeIf(id -> id.endsWith(Authorship.SUFFIX));
+        return documents;
+    }
 
-public boolean recordsAuthors() {
-return directory.levels().current().isAtLeast(FormatLevel.V25);
-}
+    public boolean recordsAuthors() {
+        return directory.levels().current().isAtLeast(FormatLevel.V25);
+    }
 
-private boolean isSupported() {
+    private boolean isSupported() {
         return directory.levels().current().isAtLeast(FormatLevel.V24);
     }
 

@@ -208,17 +208,18 @@ abstract class ClusterContainers implements Containers {
     public void configure(RequestContext context, ContainerName name, String kind, Optional<String> document)
             throws ObjectStoreException {
         ContainerRef bucket = access.enter(context, Action.CONFIGURE_CONTAINER, name).ref();
-if (Authorship.BUCKET_KINDS.contains(kind) && directory.levels().current().isAtLeast(FormatLevel.V25)
-&& context.principal() instanceof RequestContext.Principal.AccountPrincipal caller) {
-Map<String, String> stored = directory.documents().documents(bucket);
-if (!document.equals(Optional.ofNullable(stored.get(kind)))) {
-long now = node.clock().instant().getEpochSecond();
-Authorship former = stored.containsKey(kind) ? Authorship.of(stored, kind, now) : Authorship.NONE;
-directory.documents().setDocument(bucket, kind, document, former.rewritten(document.orElse(""), caller.lineage(now)));
-return;
-}
-}
-directory.documents().setDocument(bucket, kind, document);
+        if (Authorship.BUCKET_KINDS.contains(kind) && directory.levels().current().isAtLeast(FormatLevel.V25)
+                && context.principal() instanceof RequestContext.Principal.AccountPrincipal caller) {
+            Map<String, String> stored = directory.documents().documents(bucket);
+            if (!document.equals(Optional.ofNullable(stored.get(kind)))) {
+                long now = node.clock().instant().getEpochSecond();
+                Authorship former = stored.containsKey(kind) ? Authorship.of(stored, kind, now) : Authorship.NONE;
+                directory.documents().setDocument(bucket, kind, document,
+                        former.rewritten(document.orElse(""), caller.lineage(now)));
+                return;
+            }
+        }
+        directory.documents().setDocument(bucket, kind, document);
     }
 
     @Override

@@ -14,42 +14,44 @@ import io.spillway.cluster.api.digest.Digests;
  * @param earlier the authors of former values, since an edit may have kept what they wrote
  */
 public record Authorship(String digest, Lineage last, Lineage earlier) {
-/** The bucket documents that have a record. */
-public static final List<String> BUCKET_KINDS = List.of(BucketAccess.POLICY, Acl.NAME, BucketAccess.OWNERSHIP, BucketAccess.PUBLIC_ACCESS);
-/** Names a record after its bucket document or IAM entity. */
-public static final String SUFFIX = "-authors";
-public static final Authorship NONE = new Authorship("", Lineage.NONE, Lineage.NONE);
+    /** The bucket documents that have a record. */
+    public static final List<String> BUCKET_KINDS = List.of(BucketAccess.POLICY, Acl.NAME, BucketAccess.OWNERSHIP,
+            BucketAccess.PUBLIC_ACCESS);
+    /** Names a record after its bucket document or IAM entity. */
+    public static final String SUFFIX = "-authors";
+    public static final Authorship NONE = new Authorship("", Lineage.NONE, Lineage.NONE);
 
-/** Of a bucket's present document of one kind, or of its deletion. */
-public static Authorship of(Map<String, String> documents, String kind, long now) {
-String stored = documents.get(kind + SUFFIX);
-return stored == null && !documents.containsKey(kind) ? NONE
-: (stored == null ? NONE : decode(stored)).verified(documents.getOrDefault(kind, ""), now);
-}
+    /** Of a bucket's present document of one kind, or of its deletion. */
+    public static Authorship of(Map<String, String> documents, String kind, long now) {
+        String stored = documents.get(kind + SUFFIX);
+        return stored == null && !documents.containsKey(kind)
+                ? NONE
+                : (stored == null ? NONE : decode(stored)).verified(documents.getOrDefault(kind, ""), now);
+    }
 
-/** This record if it describes the value, or else one whose last author is unknown. */
-public Authorship verified(String value, long now) {
-return digest.equals(digestOf(value)) ? this : rewritten(value, Lineage.of(Lineage.UNKNOWN, now));
-}
+    /** This record if it describes the value, or else one whose last author is unknown. */
+    public Authorship verified(String value, long now) {
+        return digest.equals(digestOf(value)) ? this : rewritten(value, Lineage.of(Lineage.UNKNOWN, now));
+    }
 
-public Authorship rewritten(String value, Lineage author) {
-return new Authorship(digestOf(value), author, all());
-}
+    public Authorship rewritten(String value, Lineage author) {
+        return new Authorship(digestOf(value), author, all());
+    }
 
-public Lineage all() {
-return earlier.and(last);
-}
+    public Lineage all() {
+        return earlier.and(last);
+    }
 
-public String encode() {
-return digest + ";" + last.encode() + ";" + earlier.encode();
-}
+    public String encode() {
+        return digest + ";" + last.encode() + ";" + earlier.encode();
+    }
 
-public static Authorship decode(String text) {
-String[] fields = text.split(";", 3);
-return new Authorship(fields[0], Lineage.decode(fields[1]), Lineage.decode(fields[2]));
-}
+    public static Authorship decode(String text) {
+        String[] fields = text.split(";", 3);
+        return new Authorship(fields[0], Lineage.decode(fields[1]), Lineage.decode(fields[2]));
+    }
 
-private static String digestOf(String value) {
-return HexFormat.of().formatHex(Digests.sha256().digest(value.getBytes(StandardCharsets.UTF_8)), 0, 8);
-}
+    private static String digestOf(String value) {
+        return HexFormat.of().formatHex(Digests.sha256().digest(value.getBytes(StandardCharsets.UTF_8)), 0, 8);
+    }
 }

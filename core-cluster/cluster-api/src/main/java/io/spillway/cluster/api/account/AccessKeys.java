@@ -31,11 +31,12 @@ public interface AccessKeys {
     }
 
     /** A key pair with which requests of an account are signed. */
-    record AccessKey(String id, Secret secret, AccountName account, KeyRights rights, Identity identity, Lineage origin) {
-/** A key that no other key has created. */
-public AccessKey(String id, Secret secret, AccountName account, KeyRights rights, Identity identity) {
-this(id, secret, account, rights, identity, Lineage.NONE);
-}
+    record AccessKey(String id, Secret secret, AccountName account, KeyRights rights, Identity identity,
+            Lineage origin) {
+        /** A key that no other key has created. */
+        public AccessKey(String id, Secret secret, AccountName account, KeyRights rights, Identity identity) {
+            this(id, secret, account, rights, identity, Lineage.NONE);
+        }
 
         /** A key of the account itself. */
         public AccessKey(String id, Secret secret, AccountName account, KeyRights rights) {

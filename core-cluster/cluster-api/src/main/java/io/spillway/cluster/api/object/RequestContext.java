@@ -62,15 +62,15 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
             }
 
             public AccountPrincipal(AccountName account, String accessKeyId, KeyRights rights, Identity identity) {
-this(account, accessKeyId, rights, identity, Lineage.NONE);
-}
+                this(account, accessKeyId, rights, identity, Lineage.NONE);
+            }
 
-/** The keys behind a change that this caller makes now: its own, and those that it comes from. */
-public Lineage lineage(long now) {
-return origin.and(Lineage.of(accessKeyId, now));
-}
+            /** The keys behind a change that this caller makes now: its own, and those that it comes from. */
+            public Lineage lineage(long now) {
+                return origin.and(Lineage.of(accessKeyId, now));
+            }
 
-public boolean isAnonymous() {
+            public boolean isAnonymous() {
                 return identity instanceof Identity.Anonymous;
             }
         }

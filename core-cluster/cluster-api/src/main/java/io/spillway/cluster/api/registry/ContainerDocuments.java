@@ -33,13 +33,14 @@ public interface ContainerDocuments {
      */
     void setDocument(ContainerRef container, String kind, Optional<String> document) throws ObjectStoreException;
 
-/** Replaces a document that grants access, after the record of who wrote it. Needs format level 25. */
-default void setDocument(ContainerRef container, String kind, Optional<String> document, Authorship authors) throws ObjectStoreException {
-try {
-setDocument(container, kind + Authorship.SUFFIX, Optional.of(authors.encode()));
-} catch (ObjectStoreException.TooLarge _) {
-// Access must stay revocable at the limit. The former record no longer matches, so the author shows as unknown.
-}
-setDocument(container, kind, document);
-}
+    /** Replaces a document that grants access, after the record of who wrote it. Needs format level 25. */
+    default void setDocument(ContainerRef container, String kind, Optional<String> document, Authorship authors)
+            throws ObjectStoreException {
+        try {
+            setDocument(container, kind + Authorship.SUFFIX, Optional.of(authors.encode()));
+        } catch (ObjectStoreException.TooLarge _) {
+            // Access must stay revocable at the limit. The former record no longer matches, so the author shows as unknown.
+        }
+        setDocument(container, kind, document);
+    }
 }
