@@ -99,7 +99,7 @@ class IamIT {
                     () -> CommandProcess.within("identity", "list", "--data", there).out()
                             .contains("keyless:user/erin"));
             assertThat(CommandProcess.within("site", "status", "--data", data).out()).doesNotContain("IAM");
-            assertThat(CommandProcess.within("site", "replicate", "by-*", "--data", data).code()).isZero();
+            assertThat(CommandProcess.within("site", "replicate", "--buckets", "by-*", "--data", data).code()).isZero();
             String key = leakedKey();
             String trace = CommandProcess.within("key", "trace", key, "--data", data).out();
             assertThat(trace).contains("user/child", "by-policy");
