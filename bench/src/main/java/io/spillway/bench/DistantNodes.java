@@ -30,12 +30,16 @@ record DistantNodes(Bed bed) implements Scenario {
             try (LongLine line = new LongLine(); Nodes nodes = new Nodes(bed.launcher())) {
                 for (String host : HOSTS) {
                     int port = Nodes.freePorts();
-                    for (int each : List.of(port, port + 1)) {
-                        URI _ = line.to(new InetSocketAddress("127.0.0.2", each),
-                                () -> URI.create("tcp://127.0.0.1:" + each));
+                    Launcher launcher = bed.launcher().with("-Djdk.net.hosts.file=" + hostsFile(folder, host));
+                    if (nodes.all().isEmpty()) {
+                        nodes.add(launcher, folder.resolve(host), host, port, List.of());
+                        // The first invitation needs the ports free on every address.
+                        nodes.spillway("cluster", "invite");
+                        relay(line, port);
+                    } else {
+                        relay(line, port);
+                        nodes.add(launcher, folder.resolve(host), host, port, List.of());
                     }
-                    nodes.add(bed.launcher().with("-Djdk.net.hosts.file=" + hostsFile(folder, host)),
-                            folder.resolve(host), host, port, List.of());
                 }
                 ByTurns turns = new ByTurns(side(nodes, line, Shape.NONE), side(nodes, line, DISTANT));
                 Measurement warmUp = load("warm-up", bed.warmUp()).run(puts(nodes, "warm-up"));
@@ -45,6 +49,12 @@ record DistantNodes(Bed bed) implements Scenario {
                 turns.run(TURNS, report);
             }
         });
+    }
+
+    private static void relay(LongLine line, int port) throws IOException {
+        for (int each : List.of(port, port + 1)) {
+            URI _ = line.to(new InetSocketAddress("127.0.0.2", each), () -> URI.create("tcp://127.0.0.1:" + each));
+        }
     }
 
     /** A node listens at the address that it announces. So its own name leads to itself, and the others' to the relay. */
