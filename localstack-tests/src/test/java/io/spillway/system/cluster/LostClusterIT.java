@@ -52,7 +52,12 @@ class LostClusterIT {
     @BeforeEach
     void fill() throws Exception {
         new Random(1).nextBytes(bytes);
-        nodes = Nodes.start(folder, 3, "storage-policies.coded=erasure(2+1)", "storage-policy.default=coded");
+        // Root reads everything, unless it gives up the capabilities for that.
+        String[] starter = Files.getAttribute(folder, "unix:uid").equals(0)
+                ? new String[]{"setpriv", "--bounding-set=-dac_override,-dac_read_search"}
+                : new String[0];
+        nodes = Nodes.start(folder, 3, _ -> starter, "storage-policies.coded=erasure(2+1)",
+                "storage-policy.default=coded");
         for (int node = 0; node < 3; node++) {
             volumes.add(nodes.data(node).resolve("volume"));
         }
@@ -174,8 +179,12 @@ class LostClusterIT {
         Path unmounted = Files.move(cold, folder.resolve("unmounted"));
         Poll.awaitThat("an alarm", TIMEOUT,
                 () -> said("status", "--data", nodes.data(1)).contains("cold is not mounted on 3 of 3"));
-        Files.move(unmounted, cold);
-        Poll.awaitThat("its end", TIMEOUT, () -> !said("status", "--data", nodes.data(1)).contains("not mounted on"));
+        Files.setAttribute(Files.move(unmounted, cold), "unix:mode", 0);
+        Poll.awaitThat("the true cause", TIMEOUT,
+                () -> said("status", "--data", nodes.data(1)).contains("folder of target cold is denied"));
+        Files.setAttribute(cold, "unix:mode", 0700);
+        Poll.awaitThat("its end", TIMEOUT,
+                () -> !said("status", "--data", nodes.data(1)).contains("the folder of target cold"));
         nodes.close();
 
         Path data = folder.resolve("restored");
