@@ -29,7 +29,7 @@ final class Batcher implements AutoCloseable {
     }
 
     /** One for each stage: sending, syncing, acknowledging and applying. */
-    static final int MAX_IN_FLIGHT = 4;
+    private static final int MAX_IN_FLIGHT = 4;
     /** With this many cores, a single operation is worth an entry of its own. */
     private static final int AMPLE_CORES = 64;
     /** By so much a wait may last longer than its caller asked for. */

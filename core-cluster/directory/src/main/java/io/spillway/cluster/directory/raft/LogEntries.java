@@ -34,7 +34,7 @@ public final class LogEntries {
         LogPosition durable = durable(log);
         new LogFolder(log).finish();
         Path folder = new LogFolder(log).current();
-        LogTail.mend(folder, LARGEST_ENTRY, durable, log.resolve(LogTail.GIVE_UP), 1);
+        LogTail.mend(folder, LARGEST_ENTRY, durable, log.resolve(LogTail.GIVE_UP));
         long next = durable.index() + 1;
         List<LogSegmentPath> segments = segments(folder);
         if (segments.isEmpty() && !new LogFolder(log).isWhole()) {

@@ -8,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 import io.spillway.cluster.api.digest.Digests;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -30,8 +28,7 @@ import org.slf4j.LoggerFactory;
  * <li>what they held is in the directory's files already;
  * <li>a power cut tore the last entry. It was never answered, since an entry is answered after its sync. A disk writes
  * whole sectors, so a torn entry lacks whole sectors, which are zero as the segment was made. (An entry with a sector of
- * zeros of its own looks torn whatever has damaged it; only a second member of the group could tell.) In a group,
- * the entries in flight may share a sync, so whole ones may follow the torn one.
+ * zeros of its own looks torn whatever has damaged it; only a second member of the group could tell.)
  * <li>the operator gives them up, by a file named {@value #GIVE_UP}.
  * </ul>
  */
@@ -68,36 +65,31 @@ final class LogTail {
      * Puts the end of the log in order.
      *
      * @param durable up to where the directory's files hold everything
-     * @param unsynced how many of the last entries a power cut can have torn
      * @throws IOException if the end is damaged and may hold answered writes; it says what to do
      */
-    static void mend(Path logFolder, int maxEntryBytes, LogPosition durable, Path consent, int unsynced)
-            throws IOException {
+    static void mend(Path logFolder, int maxEntryBytes, LogPosition durable, Path consent) throws IOException {
         if (!Files.isDirectory(logFolder)) {
             return;
         }
         try (DirectoryStream<Path> open = Files.newDirectoryStream(logFolder, OPEN + "*")) {
             for (Path segment : open) {
                 if (Files.size(segment) > HEADER_BYTES) {
-                    new LogTail(segment, maxEntryBytes + ENVELOPE_BYTES, durable, consent).mend(unsynced);
+                    new LogTail(segment, maxEntryBytes + ENVELOPE_BYTES, durable, consent).mend();
                 }
             }
         }
     }
 
-    private void mend(int unsynced) throws IOException {
+    private void mend() throws IOException {
         readWholeEntries();
         ByteBuffer tail = unreadable();
         if (tail.hasRemaining()) {
-            NavigableMap<Integer, Long> whole = wholeEntries(tail);
-            long lastDamaged = whole.values().stream().reduce(lastIndex + 1, Math::max);
+            long lastDamaged = Math.max(lastIndex + 1, lastWholeEntry(tail));
             if (lastDamaged <= durable.index()) {
                 LOG.warn("{} is damaged at byte {}. Nothing is lost: the metadata files already contain those entries",
                         segment,
                         end);
-            } else if (lastDamaged <= lastIndex + unsynced && tail.remaining() <= unsynced * maxEntryBytes
-                    && lacksSector(tail,
-                            whole.isEmpty() ? Math.max(tail.remaining(), announced(tail)) : whole.firstKey())) {
+            } else if (lastDamaged == lastIndex + 1 && isTorn(tail)) {
                 LOG.warn("{} ends with an entry that a power cut tore before it was answered; its {} bytes are dropped",
                         segment, tail.remaining());
             } else {
@@ -138,18 +130,15 @@ final class LogTail {
         return bytes.position(0).limit(length);
     }
 
-    /** The indexes of the entries with a right checksum behind the damage, by their offset. */
-    private static NavigableMap<Integer, Long> wholeEntries(ByteBuffer tail) {
+    /** The index of the last entry with a right checksum behind the damage; -1 if there is none. */
+    private static long lastWholeEntry(ByteBuffer tail) {
         // The last checksum's trailing zeros are not counted in the tail.
         ByteBuffer bytes = ByteBuffer.allocate(tail.remaining() + CHECKSUM_BYTES).put(tail.duplicate());
-        NavigableMap<Integer, Long> whole = new TreeMap<>();
+        long last = -1;
         for (int start = 1; start < tail.remaining(); start++) {
-            long index = indexOfEntryAt(bytes, start);
-            if (index >= 0) {
-                whole.put(start, index);
-            }
+            last = Math.max(last, indexOfEntryAt(bytes, start));
         }
-        return whole;
+        return last;
     }
 
     private static long indexOfEntryAt(ByteBuffer bytes, int start) {
@@ -179,7 +168,11 @@ final class LogTail {
         }
     }
 
-    private boolean lacksSector(ByteBuffer tail, int length) {
+    private boolean isTorn(ByteBuffer tail) {
+        if (tail.remaining() > maxEntryBytes) {
+            return false;
+        }
+        int length = Math.max(tail.remaining(), announced(tail));
         int at = 0;
         while (at < length) {
             int next = (int) Math.min(length, at + SECTOR_BYTES - (end + at) % SECTOR_BYTES);

@@ -73,7 +73,7 @@ final class RaftMember implements AutoCloseable {
                             + " were written; an empty log would lose what came after them. Restore the folder");
         }
         LogTail.mend(folder.current(), settings.maxEntryBytes(), durable == null ? LogPosition.START : durable,
-                directory.resolve(LogTail.GIVE_UP), folder.members().size() > 1 ? Batcher.MAX_IN_FLIGHT : 1);
+                directory.resolve(LogTail.GIVE_UP));
 
         LogStateMachine machine = new LogStateMachine(applier, durableFile, durable, folder, fallenBehind);
         RaftServer server = RaftServer.newBuilder()
@@ -128,6 +128,8 @@ final class RaftMember implements AutoCloseable {
         properties.set("raft.server.log.log-metadata.enabled", "false");
         properties.set("raft.server.log.unsafe-flush.enabled", "false");
         properties.set("raft.server.log.async-flush.enabled", "false");
+// Each entry is synced before the next is written, so that a power cut can tear only the last; see LogTail.
+RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
         properties.set("raft.server.snapshot.auto.trigger.enabled", "false");
         // A process that was frozen for a minute would close its log. What it missed, it gets when it goes on.
         properties.set("raft.server.close.threshold", "36500d");
@@ -136,8 +138,6 @@ final class RaftMember implements AutoCloseable {
         switch (membership) {
             case Membership.Alone _ -> {
                 properties.set("raft.rpc.type", InProcessRpc.class.getName());
-                // Each entry is synced before the next is written, so that a power cut can tear only the last; see LogTail.
-                RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
                 properties.set("raft.server.rpc.first-election.timeout.min", "10ms");
                 properties.set("raft.server.rpc.first-election.timeout.max", "20ms");
             }

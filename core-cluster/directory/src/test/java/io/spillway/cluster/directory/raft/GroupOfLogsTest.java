@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.raft;
 
+import org.apache.ratis.server.RaftServerConfigKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -238,10 +239,10 @@ class GroupOfLogsTest {
     }
 
     @Test
-    void aPowerCutMayTearAnyEntryInFlightButNoEarlierOne() throws Exception {
+    void aMemberDropsOnlyATornLastEntry() throws Exception {
         Node first = founder();
         Node second = join("b", first);
-        for (String letter : List.of("v", "w", "x", "y", "z")) {
+        for (String letter : List.of("y", "z")) {
             first.write(letter.repeat(2000));
         }
         second.log.close();
@@ -249,13 +250,14 @@ class GroupOfLogsTest {
         second.log = null;
         first.log = null;
 
-        loseSectorOf("v", first);
+        loseSectorOf("y", first);
         assertThatThrownBy(first::open).hasMessageContaining("the Raft log is damaged");
 
-        loseSectorOf("w", second);
+        loseSectorOf("z", second);
         second.open();
         assertThat(second.log.member.division().getRaftLog().getLastEntryTermIndex().getIndex())
-                .isEqualTo(first.files.applied().index() - 4);
+                .isEqualTo(first.files.applied().index() - 1);
+assertThat(RaftServerConfigKeys.Log.forceSyncNum(second.log.member.server().getProperties())).as("entries that share a sync").isOne();
     }
 
     private static void loseSectorOf(String letter, Node node) throws IOException {
