@@ -1,5 +1,6 @@
 package io.spillway.policy.access;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ final class PolicyJson {
         if (text.getBytes(StandardCharsets.UTF_8).length > AccessPolicy.MAX_BYTES) {
             throw new MalformedPolicyException("A policy has at most " + AccessPolicy.MAX_BYTES + " bytes");
         }
-        try (JsonParser json = JSON.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text)) {
+        try (JsonParser json = parser(text)) {
             if (json.nextToken() != null && value(json) instanceof Map<?, ?> policy && json.nextToken() == null) {
                 return policy;
             }
@@ -41,7 +42,26 @@ final class PolicyJson {
         }
     }
 
-    private static Object value(JsonParser json) throws IOException, MalformedPolicyException {
+    /** The decoded names and values of a document of any size, as far as it is JSON. */
+static Stream<String> strings(String text) {
+Stream.Builder<String> strings = Stream.builder();
+try (JsonParser json = parser(text)) {
+while (json.nextToken() != null) {
+if (json.hasToken(JsonToken.FIELD_NAME) || json.hasToken(JsonToken.VALUE_STRING)) {
+strings.add(json.getText());
+}
+}
+} catch (IOException _) {
+// No release reads this text as a policy.
+}
+return strings.build();
+}
+
+private static JsonParser parser(String text) throws IOException {
+return JSON.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text);
+}
+
+private static Object value(JsonParser json) throws IOException, MalformedPolicyException {
         if (json.hasToken(JsonToken.START_OBJECT)) {
             Map<String, Object> fields = new LinkedHashMap<>();
             while (json.nextValue() != JsonToken.END_OBJECT) {
