@@ -210,7 +210,9 @@ public final class LeakedKeys {
                         what + ": the key changed or deleted it, and the former value is not kept", document)));
             } else if (leak.touched(authors) && !document.isEmpty()) {
                 steps.add(new Step(bucket.account(), Leak.editedSince(arn, what, document)));
-            } else if (leak.isUnknown(authors) && !document.isEmpty()) {
+            } else if (leak.isSuspected(authors)) {
+steps.add(new Step(bucket.account(), Leak.suspected(arn, what, document)));
+} else if (leak.isUnknown(authors) && !document.isEmpty()) {
                 steps.add(new Step(bucket.account(), new Finding(State.UNKNOWN, arn, what, document)));
             }
         }
