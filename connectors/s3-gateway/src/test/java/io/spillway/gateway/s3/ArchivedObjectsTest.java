@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3;
 
+import software.amazon.awssdk.services.s3.model.CopyObjectRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -117,7 +118,18 @@ class ArchivedObjectsTest extends OnTieredNode {
         assertThat(archive.asked).isEmpty();
     }
 
-    private static void refused(Runnable call, String code) {
+    @Test
+void aMetadataEditThatNamesStandardRecallsNothing() {
+var copy = CopyObjectRequest.builder().sourceBucket(BUCKET).sourceKey("k").destinationBucket(BUCKET).destinationKey("k").storageClass("STANDARD").build();
+s3.copyObject(copy.toBuilder().metadataDirective("REPLACE").contentType("text/plain").build());
+assertThat(s3.headObject(head -> head.bucket(BUCKET).key("k")).contentType()).isEqualTo("text/plain");
+assertThat(gateway.moves).isEmpty();
+
+s3.copyObject(copy);
+assertThat(gateway.moves).containsExactly("STANDARD");
+}
+
+private static void refused(Runnable call, String code) {
         assertThatExceptionOfType(S3Exception.class).isThrownBy(call::run)
                 .satisfies(refusal -> assertThat(refusal.awsErrorDetails().errorCode()).isEqualTo(code));
     }

@@ -1,5 +1,6 @@
 package io.spillway.gateway.s3;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -61,6 +62,8 @@ public final class GatewayFixture implements AutoCloseable {
     public static final String REGION = "us-east-1";
 
     private final S3Gateway gateway;
+/** The classes to which moves were queued. */
+final List<String> moves;
 
     public static ObjectStore store() {
         return new InMemoryObjectStore(ownersOnly(), Clock.systemUTC(), new Random(7),
@@ -96,19 +99,20 @@ public final class GatewayFixture implements AutoCloseable {
         InMemoryAccessKeys keys = new InMemoryAccessKeys();
         keys.add(KEY);
         keys.add(OTHER_KEY);
+var classes = new Classes();
         try {
             return new GatewayFixture(S3Gateway.start(
                     change.apply(Configurations.withPort(Configurations.DEFAULT, 0)), store, keys,
-                    CLASSES, site,
-                    NO_IAM, observer,
-                    clock));
+                    classes, site, NO_IAM, observer, clock), classes.moves);
         } catch (IOException | CertificateException e) {
             throw new AssertionError(e);
         }
     }
 
     /** Targets that take nothing; the appliance's tests have real ones. */
-    static final StorageClasses CLASSES = new StorageClasses() {
+    static final class Classes implements StorageClasses {
+private final List<String> moves = new CopyOnWriteArrayList<>();
+
         @Override
         public boolean takesObjects(NamespaceName namespace, String storageClass) {
             return true;
@@ -134,10 +138,13 @@ public final class GatewayFixture implements AutoCloseable {
         }
 
         @Override
-        public void move(RequestContext context, ObjectRef version, String storageClass) {}
-    };
+        public void move(RequestContext context, ObjectRef version, String storageClass) {
+moves.add(storageClass);
+}
+}
 
-    private GatewayFixture(S3Gateway gateway) {
+    private GatewayFixture(S3Gateway gateway, List<String> moves) {
+this.moves = moves;
         this.gateway = gateway;
     }
 

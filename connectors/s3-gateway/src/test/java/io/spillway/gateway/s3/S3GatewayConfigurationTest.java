@@ -49,7 +49,7 @@ class S3GatewayConfigurationTest {
         try (GatewayFixture first = GatewayFixture.start()) {
             assertThatThrownBy(() -> S3Gateway.start(Configurations.withPort(Configurations.DEFAULT,
                     first.address().getPort()), GatewayFixture.store(), new InMemoryAccessKeys(),
-                    GatewayFixture.CLASSES, GatewayFixture.CLOSED, GatewayFixture.NO_IAM, RequestObserver.NONE,
+                    new GatewayFixture.Classes(), GatewayFixture.CLOSED, GatewayFixture.NO_IAM, RequestObserver.NONE,
                     Clock.systemUTC()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(Integer.toString(first.address().getPort()))

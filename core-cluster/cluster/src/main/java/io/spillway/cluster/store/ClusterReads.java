@@ -173,7 +173,10 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         if (copy.isEmpty() || !(stat.isArchived() || node.remote().needsRestore(copy.get()))) {
             throw new ObjectStoreException.NotArchived(ref, stat.storageClass());
         }
-        Optional<Restoration> before = node.remote().restore(copy.get(), days, speed);
+        if (restoreEvents.isPresent()) {
+restoreEvents.get().requireCapacity(container, version);
+}
+Optional<Restoration> before = node.remote().restore(copy.get(), days, speed);
         if (restoreEvents.isPresent()) {
             restoreEvents.get().requested(context, container, version);
         }
