@@ -47,7 +47,7 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
         public static final String KEY_OMITTED = "omitted";
         public static final String UNKNOWN = "unknown";
         /** What the attributes of a chunk file leave for the object's key and the envelope together. */
-        private static final int KEY_AND_ENVELOPE_BYTES = 1200;
+        private static final int KEY_AND_ENVELOPE_BYTES = 1400;
 
         public Provenance {
             lines = Collections.unmodifiableSortedMap(new TreeMap<>(lines));
