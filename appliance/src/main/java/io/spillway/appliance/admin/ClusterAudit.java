@@ -57,13 +57,15 @@ public final class ClusterAudit {
     private final ClusterMembership nodes;
     private final LogConfiguration log;
     private final Path file;
+    private final Runnable onUncopied;
     private final AtomicBoolean fetching = new AtomicBoolean();
     private @Nullable AuditReplica replica;
     private long heartbeats;
 
-    public ClusterAudit(ClusterMembership nodes, LogConfiguration log, Path data) {
+    public ClusterAudit(ClusterMembership nodes, LogConfiguration log, Path data, Runnable onUncopied) {
         this.nodes = nodes;
         this.log = log;
+        this.onUncopied = onUncopied;
         this.file = data.resolve("cluster-audit");
         nodes.routes().registerText(OWN_CHANGES, _ -> log.audit() == Destination.FILE ? ownChanges() : "");
         nodes.routes().registerText(ADD, lines -> store(lines) ? "stored" : "");
@@ -94,6 +96,7 @@ public final class ClusterAudit {
         boolean _ = store(line);
         var _ = CompletableFuture.allOf(calls).whenComplete((_, _) -> copied.complete(calls.length == 0));
         if (!copied.completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join()) {
+            onUncopied.run();
             LOG.warn("The audit entry of {} is only on this node until another one answers", change.what());
         }
     }

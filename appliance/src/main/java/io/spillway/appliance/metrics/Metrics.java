@@ -53,6 +53,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private final StateMetrics state;
     private final Counter droppedLogRecords;
     private final Counter failedInventories;
+    private final Counter uncopiedAuditEntries;
     private final Counter functionReads;
     private final Counter functionWrites;
     private final List<Timer> functionRuns;
@@ -87,6 +88,10 @@ public final class Metrics implements RequestObserver, AutoCloseable {
                 .description("Server access log records that could not be delivered.").register(registry);
         failedInventories = Counter.builder(PREFIX + "s3.inventory.failures")
                 .description("Inventory reports that could not be written.").register(registry);
+        uncopiedAuditEntries = Counter.builder(PREFIX + "audit.uncopied.entries")
+                .description(
+                        "Audit entries that no second node of the cluster stored in time. The others fetch them later.")
+                .register(registry);
         functionReads = Counter.builder(PREFIX + "function.read.bytes").description("Bytes that functions read.")
                 .register(registry);
         functionWrites = Counter.builder(PREFIX + "function.written.bytes")
@@ -138,6 +143,10 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     public Metrics withGroups(Groups groups, Predicate<NodeId> reachable) {
         GroupMetrics.register(registry, groups, reachable);
         return this;
+    }
+
+    public void auditEntryUncopied() {
+        uncopiedAuditEntries.increment();
     }
 
     public void inventoryFailed() {

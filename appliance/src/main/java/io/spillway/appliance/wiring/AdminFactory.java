@@ -13,6 +13,7 @@ import io.spillway.appliance.admin.ClusterAudit;
 import io.spillway.appliance.admin.SiteHistory;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.StartException;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.datadirectory.DataDirectory;
@@ -68,8 +69,8 @@ final class AdminFactory {
     }
 
     @Singleton
-    ClusterAudit audit(ClusterMembership membership, DataDirectory directory) {
-        return new ClusterAudit(membership, configuration.log(), directory.path());
+    ClusterAudit audit(ClusterMembership membership, DataDirectory directory, Metrics metrics) {
+        return new ClusterAudit(membership, configuration.log(), directory.path(), metrics::auditEntryUncopied);
     }
 
     @Singleton

@@ -108,8 +108,8 @@ final class AccountRevocation {
                 } else if (leak.touched(of)) {
                     found.add(Leak.editedSince(arn, name(part), value));
                 } else if (leak.isSuspected(of)) {
-found.add(Leak.suspected(arn, name(part), value));
-} else if (leak.isUnknown(of)) {
+                    found.add(Leak.suspected(arn, name(part), value));
+                } else if (leak.isUnknown(of)) {
                     unknown.add(name(part));
                 }
             });
@@ -120,8 +120,9 @@ found.add(Leak.suspected(arn, name(part), value));
                 found.add(new Finding(State.REVOCABLE, arn, "all sessions"));
                 entity = entity.with(new Entity.Role(role.trust(), role.description(), role.maxSessionSeconds(),
                         random.secret(), role.access()));
-// Later sessions are not the key's, so a repeated revocation leaves them alone.
-records.computeIfPresent(Part.TRUST, (_, of) -> new Authorship(of.digest(), leak.wrote(of) ? of.last().suspected() : of.last(), of.earlier().suspected()));
+                // Later sessions are not the key's, so a repeated revocation leaves them alone.
+                records.computeIfPresent(Part.TRUST, (_, of) -> new Authorship(of.digest(),
+                        leak.wrote(of) ? of.last().suspected() : of.last(), of.earlier().suspected()));
             }
             if (leak.wrote(recorded.of(Part.ENTITY)) && !isUsedByOthers()) {
                 found.removeIf(finding -> !finding.isRevocable());

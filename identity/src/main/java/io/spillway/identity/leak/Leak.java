@@ -22,18 +22,19 @@ record Leak(String key, Instant since, long now) {
     }
 
     boolean isSuspected(Authorship authors) {
-return authors.last().suspects(key, since) || authors.earlier().suspects(key, since);
-}
+        return authors.last().suspects(key, since) || authors.earlier().suspects(key, since);
+    }
 
-boolean isUnknown(Authorship authors) {
+    boolean isUnknown(Authorship authors) {
         return authors.last().has(Lineage.UNKNOWN, since) || authors.earlier().has(Lineage.UNKNOWN, since);
     }
 
     static Finding suspected(String subject, String what, String document) {
-return new Finding(Finding.State.REVIEW, subject, what + ": it may come from the key, which wrote an earlier version of a role's trust policy", document);
-}
+        return new Finding(Finding.State.REVIEW, subject,
+                what + ": it may come from the key, which wrote an earlier version of a role's trust policy", document);
+    }
 
-static Finding editedSince(String subject, String what, String document) {
+    static Finding editedSince(String subject, String what, String document) {
         return new Finding(Finding.State.REVIEW, subject,
                 what + ": another key has rewritten it since, and may have kept a grant", document);
     }

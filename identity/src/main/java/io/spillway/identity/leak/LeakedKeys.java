@@ -211,8 +211,8 @@ public final class LeakedKeys {
             } else if (leak.touched(authors) && !document.isEmpty()) {
                 steps.add(new Step(bucket.account(), Leak.editedSince(arn, what, document)));
             } else if (leak.isSuspected(authors)) {
-steps.add(new Step(bucket.account(), Leak.suspected(arn, what, document)));
-} else if (leak.isUnknown(authors) && !document.isEmpty()) {
+                steps.add(new Step(bucket.account(), Leak.suspected(arn, what, document)));
+            } else if (leak.isUnknown(authors) && !document.isEmpty()) {
                 steps.add(new Step(bucket.account(), new Finding(State.UNKNOWN, arn, what, document)));
             }
         }

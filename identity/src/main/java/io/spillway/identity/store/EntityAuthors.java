@@ -61,7 +61,9 @@ public record EntityAuthors(Map<Part, Authorship> parts) {
 
     /** What the credentials of a key or trust policy pass on. Earlier authors are only suspected, since the last edit may have been a repair. */
     public Lineage origin(Part part, long created) {
-        return parts.containsKey(part) ? of(part).last().and(of(part).earlier().suspected()) : Lineage.of(Lineage.UNKNOWN, created);
+        return parts.containsKey(part)
+                ? of(part).last().and(of(part).earlier().suspected())
+                : Lineage.of(Lineage.UNKNOWN, created);
     }
 
     EntityAuthors after(Optional<Entity> before, Entity after, Lineage author, long now) {

@@ -1,7 +1,5 @@
 package io.spillway.identity.action;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -302,28 +302,29 @@ class IamServiceTest implements IamService.Observer {
         assertThat(revoke(LEAKED, Instant.EPOCH)).contains("REVOKED user/u19 the whole user");
     }
 
-@ParameterizedTest
-@ValueSource(booleans = {false, true})
-void workThroughARepairedRoleIsOnlyReported(boolean revokedFirst) throws Exception {
-call(OWNER, "AttachRolePolicy", Map.of("RoleName", "reader", "PolicyArn", ADMIN));
-String denial = """
-        , {"Effect": "Deny", "Action": "sts:AssumeRole", "Principal": {"AWS": "other"}}]""";
-call(LEAKED, "UpdateAssumeRolePolicy", Map.of("RoleName", "reader", "PolicyDocument", TRUST.replace("]", denial)));
-IamApi.Signer early = assumeRole();
-IamApi.Signer planted = administrator(early, "planted");
-if (revokedFirst) {
-revoke(LEAKED, Instant.EPOCH);
-}
-call(OWNER, "UpdateAssumeRolePolicy", Map.of("RoleName", "reader", "PolicyDocument", TRUST));
-IamApi.Signer honest = administrator(assumeRole(), "honest");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void workThroughARepairedRoleIsOnlyReported(boolean revokedFirst) throws Exception {
+        call(OWNER, "AttachRolePolicy", Map.of("RoleName", "reader", "PolicyArn", ADMIN));
+        String denial = """
+                , {"Effect": "Deny", "Action": "sts:AssumeRole", "Principal": {"AWS": "other"}}]""";
+        call(LEAKED, "UpdateAssumeRolePolicy",
+                Map.of("RoleName", "reader", "PolicyDocument", TRUST.replace("]", denial)));
+        IamApi.Signer early = assumeRole();
+        IamApi.Signer planted = administrator(early, "planted");
+        if (revokedFirst) {
+            revoke(LEAKED, Instant.EPOCH);
+        }
+        call(OWNER, "UpdateAssumeRolePolicy", Map.of("RoleName", "reader", "PolicyDocument", TRUST));
+        IamApi.Signer honest = administrator(assumeRole(), "honest");
 
-assertThat(revoke(LEAKED, Instant.EPOCH)).contains("REVIEW user/honest creation");
-assertRevoked(early, planted);
+        assertThat(revoke(LEAKED, Instant.EPOCH)).contains("REVIEW user/honest creation");
+        assertRevoked(early, planted);
 
-IamApi.Signer late = assumeRole();
-assertThat(revoke(LEAKED, Instant.EPOCH)).allMatch(line -> line.startsWith("REVIEW"));
-for (IamApi.Signer signer : List.of(honest, late)) {
-assertThat((List<?>) call(signer, "ListUsers", Map.of()).get("Users")).hasSize(2);
-}
-}
+        IamApi.Signer late = assumeRole();
+        assertThat(revoke(LEAKED, Instant.EPOCH)).allMatch(line -> line.startsWith("REVIEW"));
+        for (IamApi.Signer signer : List.of(honest, late)) {
+            assertThat((List<?>) call(signer, "ListUsers", Map.of()).get("Users")).hasSize(2);
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package io.spillway.system.cluster;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,6 +94,10 @@ class OperatorMessagesIT {
                     && alone.run("cluster audit").out().contains("NO-QUORUM"));
             assertThat(alone.run("cluster audit --search at-leader")).matches(run -> run.code() == 4)
                     .extracting(CommandProcess::out).asString().contains("at-leader").doesNotContain("at-follower");
+            try (var metrics = nodes.node(follower).admin().resolve("/metrics").toURL().openStream()) {
+                assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
+                        .containsPattern("spillway_audit_uncopied_entries_total [1-9]");
+            }
             nodes.restart(leader);
             assertThat(Poll.until(TIMEOUT,
                     () -> Optional.of(Files.readString(nodes.data(leader).resolve("cluster-audit")))

@@ -21,7 +21,7 @@ final class PolicyActions {
 
     private PolicyActions() {}
 
-    private static boolean isThisBuild(Deployment on) {
+    static boolean isThisBuild(Deployment on) {
         return on.primary.lib.equals(PackagedAppliance.lib());
     }
 

@@ -16,6 +16,8 @@ final class SettingActions {
     static final List<Action> ALL = List.of(new Action("access-key", 2, SettingActions::accessKey),
             new Action("iam-user", 3, Feature.IDENTITIES, SettingActions::user),
             new Action("revoke", 4, SettingActions::revoke),
+            new Action("leaked-key", 1, on -> on.has(Feature.IDENTITIES) && PolicyActions.isThisBuild(on),
+                    SettingActions::leakedKey),
             new Action("quota", 1, SettingActions::quota),
             new Action("scanner-key", 1, Deployment::isUpgraded, SettingActions::scannerKey),
             new Action("config-apply", 2, Deployment::isUpgraded, SettingActions::configApply),
@@ -79,15 +81,35 @@ final class SettingActions {
 
     private static void user(Deployment on) throws Exception {
         Tenant tenant = on.any(on.tenants);
+        addUser(on, tenant, tenant.client);
+    }
+
+    private static Fact addUser(Deployment on, Tenant tenant, Client creator) throws Exception {
         String name = on.newName("user");
-        String arn = tenant.client.iam(on.primary, "CreateUser&UserName=" + name).element("Arn");
-        tenant.client.iam(on.primary,
+        String arn = creator.iam(on.primary, "CreateUser&UserName=" + name).element("Arn");
+        creator.iam(on.primary,
                 "AttachUserPolicy&PolicyArn=arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess&UserName=" + name);
-        Client.Response created = tenant.client.iam(on.primary, "CreateAccessKey&UserName=" + name);
+        Client.Response created = creator.iam(on.primary, "CreateAccessKey&UserName=" + name);
         Client key = new Client(created.element("AccessKeyId"), created.element("SecretAccessKey"));
-        add(on, "IAM user " + arn, tenant, Fact.PRESENT,
-                site -> admitted(key.send(site.s3(), "GET", "/"))).secretKind = Optional.of("IAM");
+        Fact user = add(on, "IAM user " + arn, tenant, Fact.PRESENT, site -> admitted(key.send(site.s3(), "GET", "/")));
+        user.secretKind = Optional.of("IAM");
         on.model.deny("writing as " + arn, site -> key.send(site.s3(), "PUT", "/forbidden").status() == 200);
+        return user;
+    }
+
+    private static void leakedKey(Deployment on) throws Exception {
+        Tenant tenant = on.any(on.tenants);
+        Client key = Client.of(on.primary.json(tenant.namespace, "key create --account", tenant.account));
+        Fact leaked = add(on, "access key " + key.keyId(), tenant, Fact.PRESENT,
+                site -> admitted(key.send(site.s3(), "GET", "/")));
+        leaked.secretKind = Optional.of("access key");
+        Fact user = addUser(on, tenant, key);
+        // With 4, it lists grants from before an upgrade, whose authors are unknown.
+        Unavailable.await("the revocation of " + key.keyId(),
+                () -> on.primary.attempt(tenant.namespace, "key revoke --yes", key.keyId()),
+                command -> command.code() == 0 || command.code() == 4);
+        acknowledge(on, leaked, Fact.ABSENT);
+        acknowledge(on, user, Fact.ABSENT);
     }
 
     private static void adminKey(Deployment on) throws Exception {

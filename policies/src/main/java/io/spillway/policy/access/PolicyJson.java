@@ -1,6 +1,5 @@
 package io.spillway.policy.access;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -43,25 +43,25 @@ final class PolicyJson {
     }
 
     /** The decoded names and values of a document of any size, as far as it is JSON. */
-static Stream<String> strings(String text) {
-Stream.Builder<String> strings = Stream.builder();
-try (JsonParser json = parser(text)) {
-while (json.nextToken() != null) {
-if (json.hasToken(JsonToken.FIELD_NAME) || json.hasToken(JsonToken.VALUE_STRING)) {
-strings.add(json.getText());
-}
-}
-} catch (IOException _) {
-// No release reads this text as a policy.
-}
-return strings.build();
-}
+    static Stream<String> strings(String text) {
+        Stream.Builder<String> strings = Stream.builder();
+        try (JsonParser json = parser(text)) {
+            while (json.nextToken() != null) {
+                if (json.hasToken(JsonToken.FIELD_NAME) || json.hasToken(JsonToken.VALUE_STRING)) {
+                    strings.add(json.getText());
+                }
+            }
+        } catch (IOException _) {
+            // No release reads this text as a policy.
+        }
+        return strings.build();
+    }
 
-private static JsonParser parser(String text) throws IOException {
-return JSON.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text);
-}
+    private static JsonParser parser(String text) throws IOException {
+        return JSON.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text);
+    }
 
-private static Object value(JsonParser json) throws IOException, MalformedPolicyException {
+    private static Object value(JsonParser json) throws IOException, MalformedPolicyException {
         if (json.hasToken(JsonToken.START_OBJECT)) {
             Map<String, Object> fields = new LinkedHashMap<>();
             while (json.nextValue() != JsonToken.END_OBJECT) {

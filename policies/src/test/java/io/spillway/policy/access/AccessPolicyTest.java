@@ -132,14 +132,15 @@ class AccessPolicyTest {
         }
     }
 
-@ParameterizedTest
-@CsvSource({"aws:RequestTag\\/team, a, aws:requesttag/", "aws:\\u0054agKeys, a, aws:tagkeys",
-"s3:prefix, ${aws:ResourceTag\\/team}, aws:resourcetag/", "aws:PrincipalTag\\/team, a\\\\b,"})
-void escapesHideNoKeyOfLevel25(String key, String value, String found) {
-String policy = VALID.replace("}}", ",'Condition':{'StringEquals':{'%s':'%s'}}}}".formatted(key, value)).replace('\'', '"');
-String entity = "{\"other\":null,\"trust\":\"" + policy.replace("\\", "\\\\").replace("\"", "\\\"") + "\"}";
+    @ParameterizedTest
+    @CsvSource({"aws:RequestTag\\/team, a, aws:requesttag/", "aws:\\u0054agKeys, a, aws:tagkeys",
+            "s3:prefix, ${aws:ResourceTag\\/team}, aws:resourcetag/", "aws:PrincipalTag\\/team, a\\\\b,"})
+    void escapesHideNoKeyOfLevel25(String key, String value, String found) {
+        String policy = VALID.replace("}}", ",'Condition':{'StringEquals':{'%s':'%s'}}}}".formatted(key, value))
+                .replace('\'', '"');
+        String entity = "{\"other\":null,\"trust\":\"" + policy.replace("\\", "\\\\").replace("\"", "\\\"") + "\"}";
 
-assertThat(AccessPolicy.keyOfLevel25(policy).orElse(null)).isEqualTo(found);
-assertThat(AccessPolicy.keyOfLevel25(entity).orElse(null)).isEqualTo(found);
-}
+        assertThat(AccessPolicy.keyOfLevel25(policy).orElse(null)).isEqualTo(found);
+        assertThat(AccessPolicy.keyOfLevel25(entity).orElse(null)).isEqualTo(found);
+    }
 }

@@ -1,16 +1,12 @@
 package io.spillway.tier.engine;
 
-import java.util.stream.IntStream;
-import io.spillway.cluster.store.ClusterObjectStore;
-import io.spillway.cluster.store.LocalNode;
-import io.spillway.cluster.store.RestoreEvents;
-import io.spillway.cluster.api.registry.KeptTexts;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.event.NotificationRule;
@@ -22,7 +18,11 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.directory.FileCommand;
+import io.spillway.cluster.store.ClusterObjectStore;
+import io.spillway.cluster.store.LocalNode;
+import io.spillway.cluster.store.RestoreEvents;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.encryption.EncryptionKeys;
@@ -123,27 +123,31 @@ class ArchiveClassTest extends EngineScenario {
     }
 
     @Test
-void theLimitOfEventsCountsNoRepeatAndRefusesBeforeTheTargetIsAsked() throws Exception {
-archived();
-var cluster = node.cluster();
-cluster.directory().propose(new FileCommand.SetNotifications(node.bucket().ref(), List.of(new NotificationRule("r",
-NotificationRule.Kind.QUEUE, "arn:spillway:sqs:::hook", "hook", List.of("s3:ObjectRestore:*"), "", "")))).applied();
-// So many rows would take minutes to pass the log.
-var rows = new KeptTexts.InMemoryTexts();
-IntStream.range(2, 50_000).forEach(i -> rows.keep("restore-event/" + i, ""));
-var events = new RestoreEvents(new LocalNode(null, cluster.directory(), null, null, null, null, null, node.clock(), null), rows);
-events.count();
-((ClusterObjectStore) cluster.store()).announceBy(events);
+    void theLimitOfEventsCountsNoRepeatAndRefusesBeforeTheTargetIsAsked() throws Exception {
+        archived();
+        var cluster = node.cluster();
+        cluster.directory()
+                .propose(new FileCommand.SetNotifications(node.bucket().ref(), List.of(new NotificationRule("r",
+                        NotificationRule.Kind.QUEUE, "arn:spillway:sqs:::hook", "hook", List.of("s3:ObjectRestore:*"),
+                        "", ""))))
+                .applied();
+        // So many rows would take minutes to pass the log.
+        var rows = new KeptTexts.InMemoryTexts();
+        IntStream.range(2, 50_000).forEach(i -> rows.keep("restore-event/" + i, ""));
+        var events = new RestoreEvents(
+                new LocalNode(null, cluster.directory(), null, null, null, null, null, node.clock(), null), rows);
+        events.count();
+        ((ClusterObjectStore) cluster.store()).announceBy(events);
 
-for (String key : List.of("small-1", "small-1", "small-2", "small-1")) {
-restore(key, 1);
-}
-assertThatExceptionOfType(ObjectStoreException.Unavailable.class).isThrownBy(() -> restore("k", 1));
-assertThat(restoration("k")).isEmpty();
-assertThat(cloud.requests()).hasSize(1);
-}
+        for (String key : List.of("small-1", "small-1", "small-2", "small-1")) {
+            restore(key, 1);
+        }
+        assertThatExceptionOfType(ObjectStoreException.Unavailable.class).isThrownBy(() -> restore("k", 1));
+        assertThat(restoration("k")).isEmpty();
+        assertThat(cloud.requests()).hasSize(1);
+    }
 
-private List<String> events() throws Exception {
+    private List<String> events() throws Exception {
         node.cluster().restoreEvents().announce();
         var feed = (ChangeLog.Feed.Changes<ChangeLog.Change>) node.cluster().directory().changeLog().read("test",
                 node.bucket().ref(), 10);

@@ -1,6 +1,5 @@
 package io.spillway.gateway.s3;
 
-import software.amazon.awssdk.services.s3.model.CopyObjectRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,6 +14,7 @@ import io.spillway.cloud.api.ForwardingCloudStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.CopyObjectRequest;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.StorageClass;
@@ -119,17 +119,18 @@ class ArchivedObjectsTest extends OnTieredNode {
     }
 
     @Test
-void aMetadataEditThatNamesStandardRecallsNothing() {
-var copy = CopyObjectRequest.builder().sourceBucket(BUCKET).sourceKey("k").destinationBucket(BUCKET).destinationKey("k").storageClass("STANDARD").build();
-s3.copyObject(copy.toBuilder().metadataDirective("REPLACE").contentType("text/plain").build());
-assertThat(s3.headObject(head -> head.bucket(BUCKET).key("k")).contentType()).isEqualTo("text/plain");
-assertThat(gateway.moves).isEmpty();
+    void aMetadataEditThatNamesStandardRecallsNothing() {
+        var copy = CopyObjectRequest.builder().sourceBucket(BUCKET).sourceKey("k").destinationBucket(BUCKET)
+                .destinationKey("k").storageClass("STANDARD").build();
+        s3.copyObject(copy.toBuilder().metadataDirective("REPLACE").contentType("text/plain").build());
+        assertThat(s3.headObject(head -> head.bucket(BUCKET).key("k")).contentType()).isEqualTo("text/plain");
+        assertThat(gateway.moves).isEmpty();
 
-s3.copyObject(copy);
-assertThat(gateway.moves).containsExactly("STANDARD");
-}
+        s3.copyObject(copy);
+        assertThat(gateway.moves).containsExactly("STANDARD");
+    }
 
-private static void refused(Runnable call, String code) {
+    private static void refused(Runnable call, String code) {
         assertThatExceptionOfType(S3Exception.class).isThrownBy(call::run)
                 .satisfies(refusal -> assertThat(refusal.awsErrorDetails().errorCode()).isEqualTo(code));
     }

@@ -1,6 +1,5 @@
 package io.spillway.gateway.s3;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -10,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
@@ -62,8 +62,8 @@ public final class GatewayFixture implements AutoCloseable {
     public static final String REGION = "us-east-1";
 
     private final S3Gateway gateway;
-/** The classes to which moves were queued. */
-final List<String> moves;
+    /** The classes to which moves were queued. */
+    final List<String> moves;
 
     public static ObjectStore store() {
         return new InMemoryObjectStore(ownersOnly(), Clock.systemUTC(), new Random(7),
@@ -99,7 +99,7 @@ final List<String> moves;
         InMemoryAccessKeys keys = new InMemoryAccessKeys();
         keys.add(KEY);
         keys.add(OTHER_KEY);
-var classes = new Classes();
+        var classes = new Classes();
         try {
             return new GatewayFixture(S3Gateway.start(
                     change.apply(Configurations.withPort(Configurations.DEFAULT, 0)), store, keys,
@@ -111,7 +111,7 @@ var classes = new Classes();
 
     /** Targets that take nothing; the appliance's tests have real ones. */
     static final class Classes implements StorageClasses {
-private final List<String> moves = new CopyOnWriteArrayList<>();
+        private final List<String> moves = new CopyOnWriteArrayList<>();
 
         @Override
         public boolean takesObjects(NamespaceName namespace, String storageClass) {
@@ -139,12 +139,12 @@ private final List<String> moves = new CopyOnWriteArrayList<>();
 
         @Override
         public void move(RequestContext context, ObjectRef version, String storageClass) {
-moves.add(storageClass);
-}
-}
+            moves.add(storageClass);
+        }
+    }
 
     private GatewayFixture(S3Gateway gateway, List<String> moves) {
-this.moves = moves;
+        this.moves = moves;
         this.gateway = gateway;
     }
 

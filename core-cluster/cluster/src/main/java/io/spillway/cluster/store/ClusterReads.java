@@ -174,9 +174,9 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
             throw new ObjectStoreException.NotArchived(ref, stat.storageClass());
         }
         if (restoreEvents.isPresent()) {
-restoreEvents.get().requireCapacity(container, version);
-}
-Optional<Restoration> before = node.remote().restore(copy.get(), days, speed);
+            restoreEvents.get().requireCapacity(container, version);
+        }
+        Optional<Restoration> before = node.remote().restore(copy.get(), days, speed);
         if (restoreEvents.isPresent()) {
             restoreEvents.get().requested(context, container, version);
         }

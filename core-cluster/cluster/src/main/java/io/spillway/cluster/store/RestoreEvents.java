@@ -49,15 +49,16 @@ public final class RestoreEvents {
     }
 
     /** Call it before the target is asked, since a restore costs money. Concurrent requests may pass the limit by their number. */
-void requireCapacity(ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
-if (waiting.get() >= MAX_WAITING && isWanted(bucket, version, ObjectEvent.RESTORED) && texts.find(row(bucket, version)).isEmpty()) {
-throw new ObjectStoreException.Unavailable(
-MAX_WAITING + " restores wait for their completion event; repeat the request when some are done",
-Duration.ofMinutes(30));
-}
-}
+    void requireCapacity(ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
+        if (waiting.get() >= MAX_WAITING && isWanted(bucket, version, ObjectEvent.RESTORED)
+                && texts.find(row(bucket, version)).isEmpty()) {
+            throw new ObjectStoreException.Unavailable(
+                    MAX_WAITING + " restores wait for their completion event; repeat the request when some are done",
+                    Duration.ofMinutes(30));
+        }
+    }
 
-/** Call it after the target has accepted the restore. */
+    /** Call it after the target has accepted the restore. */
     void requested(RequestContext context, ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
         if (isWanted(bucket, version, ObjectEvent.RESTORING)) {
             Outcome.Applied _ = node.proposals()
@@ -66,23 +67,24 @@ Duration.ofMinutes(30));
                     .applied();
         }
         if (isWanted(bucket, version, ObjectEvent.RESTORED)) {
-String row = row(bucket, version);
-boolean isNew = texts.find(row).isEmpty();
-texts.keep(row, node.clock().instant() + " " + version.key().value());
-if (isNew) {
-waiting.incrementAndGet();
-}
-}
-}
+            String row = row(bucket, version);
+            boolean isNew = texts.find(row).isEmpty();
+            texts.keep(row, node.clock().instant() + " " + version.key().value());
+            if (isNew) {
+                waiting.incrementAndGet();
+            }
+        }
+    }
 
-private static String row(ContainerEntry bucket, ObjectVersion version) {
-return ROWS + bucket.name() + "/" + bucket.ref().value() + "/" + version.version().value();
-}
+    private static String row(ContainerEntry bucket, ObjectVersion version) {
+        return ROWS + bucket.name() + "/" + bucket.ref().value() + "/" + version.version().value();
+    }
 
     private boolean isWanted(ContainerEntry bucket, ObjectVersion version, ObjectEvent event)
             throws ObjectStoreException {
-        return node.directory().levels().current().isAtLeast(FormatLevel.V25) && node.directory().notifications(bucket.ref()).stream()
-                .anyMatch(rule -> rule.matches(event, version.key()));
+        return node.directory().levels().current().isAtLeast(FormatLevel.V25)
+                && node.directory().notifications(bucket.ref()).stream()
+                        .anyMatch(rule -> rule.matches(event, version.key()));
     }
 
     /** Raises the event of each restore that is complete, at least once. Run it on the leader. */

@@ -65,8 +65,8 @@ public final class CopyObject {
                 LockRules.ofNewObject(call.headers()));
         ObjectStat made = copy(call, request);
         // A copy in place keeps its bytes in their target, unless it names STANDARD. Some clients send that with every write,
-// so it starts a paid restore only where it is all that the copy asks for.
-boolean recalls = unchanged || !(made.storageClass().equals(ObjectStat.STANDARD) || made.mayBeRestored());
+        // so it starts a paid restore only where it is all that the copy asks for.
+        boolean recalls = unchanged || !(made.storageClass().equals(ObjectStat.STANDARD) || made.mayBeRestored());
         classes.honour(call, made, storageClass.or(() -> call.headers().get(RequestedClass.HEADER)
                 .filter(name -> name.equals(ObjectStat.STANDARD) && recalls)));
         return source.named(ObjectHeaders.written(EncryptionHeaders.describe(call, made, result(made)), made));

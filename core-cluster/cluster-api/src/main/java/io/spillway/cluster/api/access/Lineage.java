@@ -21,8 +21,8 @@ public record Lineage(Map<String, Long> keys) {
     public static final Lineage NONE = new Lineage(Map.of());
     /** A key that creates its own successor would let a lineage grow for ever. */
     private static final int MAX_KEYS = 16;
-/** Precedes the ID of a key that is only possibly behind the change. */
-private static final String SUSPECTED = "?";
+    /** Precedes the ID of a key that is only possibly behind the change. */
+    private static final String SUSPECTED = "?";
 
     public Lineage {
         keys = Map.copyOf(keys);
@@ -55,17 +55,18 @@ private static final String SUSPECTED = "?";
     }
 
     /** These keys as possible authors, which {@link #suspects} finds and {@link #has} does not. */
-public Lineage suspected() {
-Map<String, Long> marked = new HashMap<>();
-keys.forEach((key, time) -> marked.merge(key.equals(UNKNOWN) || key.startsWith(SUSPECTED) ? key : SUSPECTED + key, time, Math::max));
-return new Lineage(marked);
-}
+    public Lineage suspected() {
+        Map<String, Long> marked = new HashMap<>();
+        keys.forEach((key, time) -> marked
+                .merge(key.equals(UNKNOWN) || key.startsWith(SUSPECTED) ? key : SUSPECTED + key, time, Math::max));
+        return new Lineage(marked);
+    }
 
-public boolean suspects(String key, Instant since) {
-return has(SUSPECTED + key, since);
-}
+    public boolean suspects(String key, Instant since) {
+        return has(SUSPECTED + key, since);
+    }
 
-String encode() {
+    String encode() {
         return keys.entrySet().stream()
                 .map(key -> URLEncoder.encode(key.getKey(), StandardCharsets.UTF_8) + "=" + key.getValue()).sorted()
                 .collect(Collectors.joining(","));

@@ -128,8 +128,8 @@ final class RaftMember implements AutoCloseable {
         properties.set("raft.server.log.log-metadata.enabled", "false");
         properties.set("raft.server.log.unsafe-flush.enabled", "false");
         properties.set("raft.server.log.async-flush.enabled", "false");
-// Each entry is synced before the next is written, so that a power cut can tear only the last; see LogTail.
-RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
+        // Each entry is synced before the next is written, so that a power cut can tear only the last; see LogTail.
+        RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
         properties.set("raft.server.snapshot.auto.trigger.enabled", "false");
         // A process that was frozen for a minute would close its log. What it missed, it gets when it goes on.
         properties.set("raft.server.close.threshold", "36500d");

@@ -1,6 +1,5 @@
 package io.spillway.cluster.directory.raft;
 
-import org.apache.ratis.server.RaftServerConfigKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.directory.raft.Membership.Member;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeCertificates;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -257,7 +257,8 @@ class GroupOfLogsTest {
         second.open();
         assertThat(second.log.member.division().getRaftLog().getLastEntryTermIndex().getIndex())
                 .isEqualTo(first.files.applied().index() - 1);
-assertThat(RaftServerConfigKeys.Log.forceSyncNum(second.log.member.server().getProperties())).as("entries that share a sync").isOne();
+        assertThat(RaftServerConfigKeys.Log.forceSyncNum(second.log.member.server().getProperties()))
+                .as("entries that share a sync").isOne();
     }
 
     private static void loseSectorOf(String letter, Node node) throws IOException {
