@@ -9,7 +9,7 @@ import io.spillway.cluster.api.access.Acl;
 import io.spillway.cluster.api.access.BucketAccess;
 import io.spillway.cluster.api.access.ConditionKeys;
 import io.spillway.cluster.api.access.Identity;
-import io.spillway.cluster.api.access.Initiator;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser;

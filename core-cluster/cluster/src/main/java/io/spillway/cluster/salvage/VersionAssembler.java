@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.access.Initiator;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.cluster.api.access.Initiator;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;

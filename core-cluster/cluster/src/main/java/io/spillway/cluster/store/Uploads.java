@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 
-import io.spillway.cluster.api.access.Initiator;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;

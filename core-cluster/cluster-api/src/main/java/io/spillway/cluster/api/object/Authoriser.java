@@ -3,7 +3,6 @@ package io.spillway.cluster.api.object;
 import java.util.Optional;
 
 import io.spillway.cluster.api.access.BucketAccess;
-import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;

@@ -9,7 +9,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 import io.spillway.cluster.api.access.Acl;
-import io.spillway.cluster.api.access.Initiator;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.name.ObjectKey;

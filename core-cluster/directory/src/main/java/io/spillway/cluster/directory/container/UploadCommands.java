@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.access.Initiator;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;

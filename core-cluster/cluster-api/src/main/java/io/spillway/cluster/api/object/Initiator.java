@@ -1,5 +1,6 @@
-package io.spillway.cluster.api.access;
+package io.spillway.cluster.api.object;
 
+import io.spillway.cluster.api.access.Identity;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.AccountName;
