@@ -104,8 +104,9 @@ final class Prover {
                 case WHOLE -> whole(object, ref);
             }, now, Optional.empty());
         } catch (CloudException.Archived _) {
-            return ObjectStat.mayArchive(target.storageClass())
-                    ? new Proof(Grade.DIGEST, now, Optional.empty())
+            // Damage that a read has found stays known, though no read can find it again.
+            return held.proof().doubt().filter(former -> former.cause() == Cause.ALTERED).isPresent()
+                    ? held.proof()
                     : doubt(held, Cause.ARCHIVED, now);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             return failed(held, e, now);

@@ -253,20 +253,20 @@ final class TargetAudit {
         boolean archived = found.filter(Stored::archived).isPresent() && !ObjectStat.isArchive(target.storageClass());
         if (!stands || archived || held.doubtful()
                 || ports.watch().hasMissed(target.name(), new CloudKey(reference.key()))) {
-            prove(reference, held, archived || held.doubtful() ? Grade.SAMPLE : Grade.DIGEST);
+            prove(reference, held, archived || held.doubtful() ? Grade.SAMPLE : Grade.DIGEST, !archived);
         } else if (held.day() <= aim.day()) {
             boolean whole = ports.random().nextDouble() < aim.whole()
                     && budget.allows(Prover.REQUESTS, held.length());
             if (whole) {
-                prove(reference, held, Grade.WHOLE);
+                prove(reference, held, Grade.WHOLE, true);
             } else if (!prover.readsAgain() && budget.allows(Prover.REQUESTS, 0)) {
                 prove(reference, held,
-                        budget.allows(Prover.REQUESTS, Prover.MOST_OF_A_SAMPLE) ? Grade.SAMPLE : Grade.DIGEST);
+                        budget.allows(Prover.REQUESTS, Prover.MOST_OF_A_SAMPLE) ? Grade.SAMPLE : Grade.DIGEST, true);
             }
         }
     }
 
-    private void prove(Reference reference, Reference.Held known, Grade wanted)
+    private void prove(Reference reference, Reference.Held known, Grade wanted, boolean keptItsClass)
             throws CloudException, ObjectStoreException, CutShortException {
         // It may have been deleted since the directory was read.
         Optional<RemoteObjects.Held> found = ports.objects().find(known.container(), known.id());
@@ -283,6 +283,11 @@ final class TargetAudit {
         boolean fresh = !state.isRequested() && held.get().first().at().plus(FRESH).isAfter(now());
         Grade grade = fresh && wanted == Grade.WHOLE ? Grade.SAMPLE : wanted;
         Proof proof = prover.prove(known.container(), held.get(), damaged ? Grade.WHOLE : grade, now());
+        // Intelligent-Tiering archives packs by design.
+        if (keptItsClass && ObjectStat.mayArchive(target.storageClass()) && !damaged
+                && proof.doubt().filter(doubt -> doubt.cause() == Cause.ARCHIVED).isPresent()) {
+            proof = new Proof(Grade.DIGEST, now(), Optional.empty());
+        }
         RemoteObject object = found.orElseThrow().object();
         if (!object.target().equals(target.name()) && (proof.doubt().isPresent() || known.doubtful())) {
             proof = repaired(object, proof);

@@ -1,10 +1,13 @@
 package io.spillway.tier.engine;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.tier.node.ArchivingCloud;
 import io.spillway.tier.node.TestNode;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,5 +63,21 @@ class IntelligentTieringTest extends EngineScenario {
 
         assertThat(node.stat("k").storageClass()).isEqualTo("STANDARD");
         assertThat(node.read("k")).isEqualTo(BYTES);
+    }
+
+    @Test
+    void knownDamageOutlastsTheArchiving() throws Exception {
+        RemoteObjects objects = node.engine().remoteObjects();
+        RemoteObjects.Held pack = objects.page(node.bucket().ref(), 0, 1).getFirst();
+        var damaged = new RemoteObjects.Proof(RemoteObjects.Grade.WHOLE, now(),
+                Optional.of(new RemoteObjects.Doubt(RemoteObjects.Cause.ALTERED, now())));
+        objects.note(node.bucket().ref(), List.of(new RemoteObjects.Note(pack.id(), pack.object().key(), damaged)));
+
+        node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
+        var _ = node.engine().auditor().ask("cold").orElseThrow();
+        node.engine().auditor().look();
+
+        assertThat(objects.page(node.bucket().ref(), 0, 1).getFirst().proof().doubt().map(RemoteObjects.Doubt::cause))
+                .contains(RemoteObjects.Cause.ALTERED);
     }
 }
