@@ -8,6 +8,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -60,28 +61,33 @@ public final class CachedPages {
         return SYSTEM.isPresent() && !System.getProperty("os.version").matches("([23]|4\\.(\\d|1[0-6]))\\..*");
     }
 
-    static void syncFileSystem(Path folder) throws IOException {
-        if (SYSTEM.filter(system -> system.onWholeFile(folder, system.syncAll, 0)).isEmpty()) {
-            throw new IOException("the file system of " + folder + " cannot be synced; see the kernel's log");
-        }
+    static boolean syncFileSystem(Path folder) throws IOException {
+        CachedPages system = SYSTEM.orElseThrow();
+        return isDone(system.onWholeFile(folder, system.syncAll, 0), folder);
     }
 
-    static void requireWritten(Path file) throws IOException {
-        if (SYSTEM.filter(system -> system.onWholeFile(file, system.syncRange, AWAIT_WRITEBACK)).isEmpty()) {
-            throw new IOException(file + " was not written; see the kernel's log");
-        }
+    static boolean confirmWritten(Path file) throws IOException {
+        CachedPages system = SYSTEM.orElseThrow();
+        return isDone(system.onWholeFile(file, system.syncRange, AWAIT_WRITEBACK), file);
     }
 
-    /** Returns whether the call succeeded. */
-    private boolean onWholeFile(Path file, MethodHandle call, int flags) {
+    private static boolean isDone(OptionalInt result, Path file) throws IOException {
+        if (result.orElse(0) != 0) {
+            throw new IOException(file + " was not written to its disk; see the kernel's log");
+        }
+        return result.isPresent();
+    }
+
+    /** Returns the call's result, or none if the file cannot be opened. */
+    private OptionalInt onWholeFile(Path file, MethodHandle call, int flags) {
         try (Arena memory = Arena.ofConfined()) {
             int descriptor = (int) open.invokeExact(memory.allocateFrom(file.toString()), TO_READ);
             if (descriptor < 0) {
-                return false;
+                return OptionalInt.empty();
             }
             int result = (int) call.invokeExact(descriptor, 0L, 0L, flags);
             int _ = (int) close.invokeExact(descriptor);
-            return result == 0;
+            return OptionalInt.of(result);
         } catch (Throwable e) {
             throw new IllegalStateException("a call to the system was declared wrongly", e);
         }

@@ -85,6 +85,10 @@ final class DirectWrites {
         };
     }
 
+    boolean hasFailed() {
+        return running.isCompletedExceptionally();
+    }
+
     /** Drops the blocks that wait. A running write returns its own buffers. */
     void discard() {
         queued.forEach(BUFFERS::give);

@@ -2,7 +2,9 @@ package io.spillway.cluster.chunk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -65,7 +67,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
                 return bytes;
             });
         } catch (IOException e) {
-            throw volume.gate().failed("writing chunk " + chunk, e);
+            throw writeFailed(e);
         }
     }
 
@@ -83,7 +85,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
         try {
             direct.flush();
         } catch (IOException e) {
-            throw volume.gate().failed("writing chunk " + chunk, e);
+            throw writeFailed(e);
         }
         describe(description);
         try {
@@ -104,6 +106,17 @@ final class DirectoryChunkWriter implements ChunkWriter {
         } catch (IOException e) {
             throw volume.gate().fence("sync of the folder of chunk " + chunk, e);
         }
+    }
+
+    /** Past the page cache, a disk's error comes from the write and not from the sync. It fences the volume all the same. */
+    private ChunkException writeFailed(IOException e) {
+        String step = "writing chunk " + chunk;
+        ChunkException failure = volume.gate().failed(step, e);
+        // Opening a file fails with a FileSystemException.
+        return failure instanceof ChunkException.VolumeFailed && direct.hasFailed()
+                && !(e instanceof FileSystemException || e instanceof ClosedChannelException)
+                        ? volume.gate().fence(step, e)
+                        : failure;
     }
 
     private void describe(ChunkDescription description) throws ChunkException {

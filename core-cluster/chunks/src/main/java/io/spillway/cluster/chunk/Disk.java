@@ -24,14 +24,14 @@ interface Disk {
         return false;
     }
 
-    /** Writes out all files of the file system that holds the folder. */
-    default void syncFileSystem(Path folder) throws IOException {
-        CachedPages.syncFileSystem(folder);
+    /** Writes out all files of the file system that holds the folder. False if it could not ask, such as for lack of descriptors. */
+    default boolean syncFileSystem(Path folder) throws IOException {
+        return CachedPages.syncFileSystem(folder);
     }
 
-    /** Fails if the kernel could not write a page of this file, which must have been open ever since. It flushes nothing. */
-    default void requireWritten(Path file) throws IOException {
-        CachedPages.requireWritten(file);
+    /** Fails if the kernel could not write a page of this file, which must have been open ever since. It flushes nothing. False if it could not ask. */
+    default boolean confirmWritten(Path file) throws IOException {
+        return CachedPages.confirmWritten(file);
     }
 
     void rename(Path from, Path to) throws IOException;

@@ -65,9 +65,7 @@ final class SharedSync {
         if (place == 1) {
             lead(batch, file);
         }
-        if (DiskThreads.await(batch.synced)) {
-            disk.requireWritten(name);
-        } else {
+        if (!DiskThreads.await(batch.synced) || !disk.confirmWritten(name)) {
             disk.sync(file);
         }
     }
@@ -76,9 +74,8 @@ final class SharedSync {
         turn.lock();
         try {
             gather(batch);
-            boolean together = batch.size.get() >= FEW;
+            boolean together = batch.size.get() >= FEW && disk.syncFileSystem(root);
             if (together) {
-                disk.syncFileSystem(root);
                 // Older kernels report success for a failed journal, and ext4 without one flushes before its last writes.
                 disk.sync(file);
             }

@@ -331,4 +331,20 @@ class DirectoryChunkVolumeTest implements FileVolumeContract {
 
         assertThat(volume.fileOf(id)).doesNotExist();
     }
+
+    @Test
+    void aDisksErrorInADirectWriteFencesTheVolume(@TempDir(factory = BesideTheBuild.class) Path onDisk)
+            throws Exception {
+        reopenOn(onDisk);
+        byte[] bytes = TestChunks.bytes(BlockChecksums.BLOCK_BYTES, 3);
+        disk.breakAt(Step.WRITE, "Input/output error");
+
+        try (ChunkWriter writer = volume.create(id)) {
+            writer.write(ByteBuffer.wrap(bytes));
+            assertThatThrownBy(() -> writer.seal(TestChunks.description(bytes)))
+                    .isInstanceOf(ChunkException.VolumeFailed.class);
+        }
+
+        assertThat(volume.status().state()).isInstanceOf(ChunkVolume.VolumeStatus.State.Fenced.class);
+    }
 }

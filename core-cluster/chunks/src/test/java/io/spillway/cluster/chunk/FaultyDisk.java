@@ -21,6 +21,7 @@ final class FaultyDisk implements Disk {
     private volatile String message = "";
     private volatile long free = Long.MAX_VALUE;
     private volatile boolean syncKeepsName;
+    volatile boolean hasDescriptors = true;
 
     void breakAt(Step step, String message) {
         this.message = message;
@@ -84,13 +85,15 @@ final class FaultyDisk implements Disk {
     }
 
     @Override
-    public void syncFileSystem(Path folder) throws IOException {
+    public boolean syncFileSystem(Path folder) throws IOException {
         step(Step.SYNC_FILE_SYSTEM);
+        return hasDescriptors;
     }
 
     @Override
-    public void requireWritten(Path file) throws IOException {
+    public boolean confirmWritten(Path file) throws IOException {
         step(Step.CHECK);
+        return hasDescriptors;
     }
 
     @Override

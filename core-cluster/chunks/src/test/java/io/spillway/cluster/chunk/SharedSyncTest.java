@@ -68,4 +68,12 @@ class SharedSyncTest {
     void clientsNeverWaitForABatchToFill() throws Exception {
         assertThat(seal(50, Urgency.CLIENT, Duration.ofHours(1))).containsOnly(Future.State.SUCCESS);
     }
+
+    @Test
+    void withoutDescriptorsEachSyncsItsOwnFile() throws Exception {
+        disk.hasDescriptors = false;
+
+        assertThat(seal(SharedSync.ENOUGH, Urgency.BULK, Duration.ofHours(1))).containsOnly(Future.State.SUCCESS);
+        assertThat(Collections.frequency(disk.takeSteps(), Step.SYNC)).isEqualTo(SharedSync.ENOUGH);
+    }
 }
