@@ -22,6 +22,9 @@ final class VectorMultiplier implements Multiplier {
     /** A block of two inputs and of one output fits into the L1 cache. */
     private static final int BLOCK = 4096;
 
+    /** About what plain Java needs for one input and one output of a cell. Past it, that does the rest. */
+    private static final long TABLE_NANOS = 250_000;
+
     /** By row and column: a vector of the products of low nibbles, then one of high nibbles. */
     private final byte[][][] tables;
     private final Multiplier tail;
@@ -50,7 +53,13 @@ final class VectorMultiplier implements Multiplier {
     @Override
     public void multiply(MemorySegment[] inputs, MemorySegment[] outputs) {
         int whole = SPECIES.loopBound((int) inputs[0].byteSize());
+        long deadline = System.nanoTime() + TABLE_NANOS * inputs.length * outputs.length;
         for (int from = 0; from < whole; from += BLOCK) {
+            // Until the JIT compiler has reached them, vectors are so slow that they would starve the node's heartbeats.
+            if (Integer.bitCount(from) == 1 && System.nanoTime() - deadline > 0) {
+                whole = from;
+                break;
+            }
             int to = Math.min(whole, from + BLOCK);
             for (MemorySegment output : outputs) {
                 output.asSlice(from, to - from).fill((byte) 0);
