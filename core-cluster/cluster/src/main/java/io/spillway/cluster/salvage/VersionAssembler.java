@@ -11,10 +11,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.Tags;

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.object.MultipartUploads;
 import io.spillway.cluster.api.object.MultipartUploads.ObjectClaim;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;

@@ -9,7 +9,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 
-import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -18,6 +17,7 @@ import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Encryption;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.object.MultipartUploads;
 import io.spillway.cluster.api.object.MultipartUploads.Completion;
 import io.spillway.cluster.api.object.MultipartUploads.PartListing;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.object.Checksum;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.object.MultipartUploads;
 import io.spillway.cluster.api.object.MultipartUploads.PartListing;
 import io.spillway.cluster.api.object.MultipartUploads.PartStat;

@@ -1,8 +1,8 @@
 package io.spillway.cluster.api.object;
 
-import io.spillway.cluster.api.access.Identity;
 import java.util.Optional;
 
+import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;

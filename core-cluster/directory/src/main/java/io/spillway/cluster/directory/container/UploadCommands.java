@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.Initiator;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.StoredPartChecksums;
