@@ -340,7 +340,10 @@ public final class Conscience {
      *
      * @param owner the version's id
      */
-    public record Doubt(ContainerRef container, String owner, int index) {}
+    public record Doubt(ContainerRef container, String owner, int index) {
+        /** In place of an index: the version fails authentication, although its checksums hold. No scrub can confirm or clear that. */
+        public static final int TAMPERED = -1;
+    }
 
     /** Has the copies of a metachunk looked at soon. Those that are too many are found by the next regular look. */
     public void doubt(Doubt doubt) {
@@ -406,6 +409,7 @@ public final class Conscience {
         private final ChunkVolume volume;
         private final Map<VolumeFault, Long> faults = new EnumMap<>(VolumeFault.class);
         private final Deque<Instant> recent = new ArrayDeque<>();
+        private Instant lastFailure = Instant.EPOCH.minus(MEMORY);
         private int last = MAX;
         private Instant since = Instant.MIN;
         private @Nullable Instant fenced;
@@ -416,6 +420,13 @@ public final class Conscience {
         }
 
         void note(VolumeFault fault, Instant now) {
+            if (fault == VolumeFault.FAILED_ACCESS) {
+                // One dropped link fails all requests in flight, which says no more about the disk than one of them.
+                if (Duration.between(lastFailure, now).abs().toSeconds() < 1) {
+                    return;
+                }
+                lastFailure = now;
+            }
             faults.merge(fault, 1L, Long::sum);
             recent.addLast(now);
             if (recent.size() > KEPT_FAULTS) {

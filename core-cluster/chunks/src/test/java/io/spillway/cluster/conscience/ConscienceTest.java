@@ -64,6 +64,17 @@ class ConscienceTest {
     }
 
     @Test
+    void requestsThatFailTogetherAreOneFault() {
+        for (int burst = 0; burst < 2; burst++) {
+            for (int i = 0; i < 64; i++) {
+                conscience.report(volume.id(), VolumeFault.FAILED_ACCESS);
+            }
+            pass(Duration.ofSeconds(1));
+        }
+        assertThat(score()).isEqualTo(40);
+    }
+
+    @Test
     void aPoorVolumeIsStillBetterThanNone() {
         for (int i = 0; i < 100; i++) {
             conscience.report(volume.id(), VolumeFault.DAMAGED_CHUNK);

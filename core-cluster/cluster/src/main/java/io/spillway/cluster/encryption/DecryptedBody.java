@@ -2,6 +2,7 @@ package io.spillway.cluster.encryption;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 import io.spillway.cluster.api.encryption.CipherFormat;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
@@ -11,7 +12,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 public final class DecryptedBody {
     private static final int BLOCK = CipherFormat.BLOCK;
 
-    private final Object name;
+    private final Supplier<ObjectStoreException.Damaged> altered;
     private final CipherFormat format;
     private final BlockCipher cipher;
     private final long size;
@@ -29,11 +30,11 @@ public final class DecryptedBody {
     }
 
     /**
-     * @param name of the object, for errors
+     * @param altered gives the error for bytes that fail authentication
      * @param size of the body's plaintext
      */
-    public DecryptedBody(Object name, BodyKey key, long size, ByteRange range) {
-        this.name = name;
+    public DecryptedBody(Supplier<ObjectStoreException.Damaged> altered, BodyKey key, long size, ByteRange range) {
+        this.altered = altered;
         this.size = size;
         this.range = range;
         format = key.format();
@@ -63,9 +64,11 @@ public final class DecryptedBody {
             if (unread == 0) {
                 return -1;
             }
-            ByteBuffer arrived = target.slice(start, (int) Math.min(target.remaining(), unread));
+            // A target of a few bytes would fetch the block in as many small reads.
+            ByteBuffer via = target.remaining() < BLOCK ? stored.limit(storedBlock()) : target;
+            ByteBuffer arrived = via.slice(via.position(), (int) Math.min(via.remaining(), unread));
             if (source.read(arrived) < 0) {
-                throw altered(name);
+                throw altered.get();
             }
             unread -= arrived.flip().remaining();
             decrypt(arrived, target);
@@ -76,8 +79,7 @@ public final class DecryptedBody {
     /** The output stays a block behind the input, so it never overwrites ciphertext that is still to be read. */
     private void decrypt(ByteBuffer arrived, ByteBuffer target) throws ObjectStoreException {
         while (arrived.hasRemaining()) {
-            int length = (int) Math.min(BLOCK, size - block * BLOCK);
-            move(arrived, stored.limit(length + format.tagBytes()));
+            move(arrived, stored.limit(storedBlock()));
             move(plain, target);
             if (!stored.hasRemaining() && !plain.hasRemaining()) {
                 open();
@@ -86,10 +88,14 @@ public final class DecryptedBody {
         move(plain, target);
     }
 
+    private int storedBlock() {
+        return (int) Math.min(BLOCK, size - block * BLOCK) + format.tagBytes();
+    }
+
     private void open() throws ObjectStoreException {
         long offset = block * BLOCK;
         if (!cipher.decrypt(block, size - offset <= BLOCK, stored.array(), stored.limit(), plain.array())) {
-            throw altered(name);
+            throw altered.get();
         }
         plain.limit((int) Math.min(BLOCK, range.end() - offset)).position((int) Math.max(0, range.offset() - offset));
         stored.clear();
@@ -102,7 +108,7 @@ public final class DecryptedBody {
         from.position(from.position() + length);
     }
 
-    static ObjectStoreException.Damaged altered(Object name) {
+    public static ObjectStoreException.Damaged altered(Object name) {
         return new ObjectStoreException.Damaged(name
                 + " fails authentication: its stored bytes or encryption metadata were"
                 + " altered; write it again from another copy, and find out who can write to the disks and targets");

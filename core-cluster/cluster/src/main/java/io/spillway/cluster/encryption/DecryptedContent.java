@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.crypto.SecretKey;
 
 import io.spillway.cluster.api.encryption.Envelope;
@@ -18,12 +19,15 @@ final class DecryptedContent implements ObjectContent {
     private final Envelope envelope;
     private final SecretKey key;
     private final List<Long> sizes;
+    private final Supplier<ObjectStoreException.Damaged> altered;
     private ByteRange range;
     private int next;
     private long nextStart;
     private @Nullable DecryptedBody body;
 
-    DecryptedContent(ObjectContent stored, SecretKey key, Envelope envelope) throws ObjectStoreException.Damaged {
+    DecryptedContent(ObjectContent stored, SecretKey key, Envelope envelope,
+            Supplier<ObjectStoreException.Damaged> altered) throws ObjectStoreException.Damaged {
+        this.altered = altered;
         this.stored = stored;
         this.key = key;
         this.envelope = envelope;
@@ -32,7 +36,7 @@ final class DecryptedContent implements ObjectContent {
         range = new ByteRange(0, stat.size());
         if (!envelope.nonces().isEmpty() && !(PartNonces.fit(envelope, sizes.size())
                 && sizes.stream().mapToLong(Long::longValue).sum() == stat.size())) {
-            throw DecryptedBody.altered(stat.ref());
+            throw altered.get();
         }
     }
 
@@ -81,7 +85,7 @@ final class DecryptedContent implements ObjectContent {
             long to = Math.min(size, range.end() - nextStart);
             nextStart += size;
             if (from < to) {
-                body = new DecryptedBody(stat().ref(), new BodyKey(envelope, key, PartNonces.of(envelope, index)), size,
+                body = new DecryptedBody(altered, new BodyKey(envelope, key, PartNonces.of(envelope, index)), size,
                         new ByteRange(from, to - from));
                 read = body.read(stored::read, target);
             }

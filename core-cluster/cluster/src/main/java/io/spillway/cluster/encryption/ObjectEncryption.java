@@ -103,14 +103,18 @@ public final class ObjectEncryption {
     }
 
     /** Returns the plaintext of stored content, or closes the content and throws. */
-    public ObjectContent decrypt(ObjectContent stored, Optional<SecretKey> customerKey) throws ObjectStoreException {
+    public ObjectContent decrypt(ObjectContent stored, Optional<SecretKey> customerKey, Runnable onTampering)
+            throws ObjectStoreException {
         try {
             Optional<Envelope> envelope = Envelope.of(stored.stat().attributes());
             Optional<SecretKey> ofCustomer = Envelope.checkCustomerKey(envelope, customerKey);
             return envelope.isEmpty()
                     ? stored
-                    : new DecryptedContent(stored, key(stored.stat().ref(), envelope.get(), ofCustomer),
-                            envelope.get());
+                    : new DecryptedContent(stored, key(stored.stat().ref(), envelope.get(), ofCustomer), envelope.get(),
+                            () -> {
+                                onTampering.run();
+                                return DecryptedBody.altered(stored.stat().ref());
+                            });
         } catch (ObjectStoreException | RuntimeException e) {
             stored.close();
             throw e;

@@ -254,7 +254,8 @@ final class BodyWriter {
         ByteBuffer buffer = ByteBuffer.allocate(BlockChecksums.BLOCK_BYTES);
         long length = order.sourceLength(write.metachunks().stream().mapToLong(Metachunk::length).sum());
         Optional<DecryptedBody> plain = order.key().filter(_ -> length > 0)
-                .map(key -> new DecryptedBody(write.key(), key, length, new ByteRange(0, length)));
+                .map(key -> new DecryptedBody(() -> DecryptedBody.altered(write.key()), key, length,
+                        new ByteRange(0, length)));
         try (Uncommitted stored = new Uncommitted(write.metachunks())) {
             while ((plain.isPresent() ? plain.get().read(stored::read, buffer) : stored.read(buffer)) >= 0) {
                 checksums.update(buffer.array(), 0, buffer.position());

@@ -6,7 +6,6 @@ import java.util.Optional;
 import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
-import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ArchivedObjects;
 import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
@@ -26,6 +25,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.SystemPrincipal;
+import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerRows;
 import io.spillway.cluster.directory.ContainerRows.VersionPage;
@@ -76,8 +76,11 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
     @Override
     public ObjectContent get(RequestContext context, ObjectRef ref) throws ObjectStoreException {
         Opened opened = open(context, ref);
-        ObjectContent content = encryption.decrypt(opened.content(), context.encryption().key());
-        Optional<ObjectFilters.ReadFilter> filter = filters.onRead(context, opened.owner(), content.stat());
+        ObjectContent content = encryption.decrypt(opened.content(), context.encryption().key(),
+                () -> node.conscience().doubt(new Conscience.Doubt(opened.container().ref(),
+                        opened.content().stat().version().value(), Conscience.Doubt.TAMPERED)));
+        Optional<ObjectFilters.ReadFilter> filter = filters.onRead(context, opened.container().account(),
+                content.stat());
         return filter.isPresent() ? filter.get().apply(content) : content;
     }
 
@@ -89,7 +92,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         return open(context, ref).content();
     }
 
-    private record Opened(AccountName owner, ObjectContent content) {}
+    private record Opened(ContainerEntry container, ObjectContent content) {}
 
     private Opened open(RequestContext context, ObjectRef ref) throws ObjectStoreException {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -102,7 +105,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
             if (content.isPresent()) {
                 readNotes.note(context, container.ref(), version, content.get());
                 readNotes.flushIfFilling(node.directory(), node.threads());
-                return new Opened(container.account(), content.get().through(tiered, context.principal()));
+                return new Opened(container, content.get().through(tiered, context.principal()));
             }
         }
         throw new ObjectStoreException.Unavailable(ref + " is being overwritten all the time", Duration.ofSeconds(1));

@@ -168,6 +168,12 @@ public final class Verification {
     /** Looks at what readers have found damaged or missing since the last time. */
     public void lookAtDoubts() throws InterruptedException {
         for (Doubt doubt : conscience.doubts()) {
+            if (doubt.index() == Doubt.TAMPERED) {
+                tell(doubt.container(), doubt.owner(), doubt.index(),
+                        "fails authentication: its stored bytes or encryption metadata were altered;"
+                                + " put the object again or delete it, and find out who can write to the disks and targets");
+                continue;
+            }
             Optional<Copies> copies = copies(doubt.container(), doubt.owner(), doubt.index());
             if (copies.isPresent()) {
                 for (ChunkReplica copy : copies.get().replicas()) {
@@ -183,7 +189,11 @@ public final class Verification {
     public void forgetOldDamage() throws ObjectStoreException {
         for (String name : directory.texts().all(SETTINGS).keySet()) {
             String[] words = name.substring(SETTINGS.length()).split("/", 3);
-            if (copies(new ContainerRef(words[0]), words[1], Integer.parseInt(words[2])).isEmpty()) {
+            ContainerRef container = new ContainerRef(words[0]);
+            int index = Integer.parseInt(words[2]);
+            if (index == Doubt.TAMPERED
+                    ? directory.findContainer(container).isEmpty() || directory.keyOf(container, words[1]).isEmpty()
+                    : copies(container, words[1], index).isEmpty()) {
                 directory.texts().forget(name);
             }
         }
@@ -267,7 +277,11 @@ public final class Verification {
     }
 
     private static String name(ContainerRef container, Copies copies) {
-        return SETTINGS + container + "/" + copies.owner() + "/" + copies.index();
+        return name(container, copies.owner(), copies.index());
+    }
+
+    private static String name(ContainerRef container, String owner, int index) {
+        return SETTINGS + container + "/" + owner + "/" + index;
     }
 
     /** What could not be read once may be readable again, after a cable was changed. */
@@ -295,7 +309,7 @@ public final class Verification {
                 if (!copies.isRemote()) {
                     job.count(DAMAGED, 1);
                     LOG.error("{}, and there is no other copy", why.getMessage());
-                    tell(container, copies, (why instanceof ChunkException.VolumeFailed
+                    tell(container, copies.owner(), copies.index(), (why instanceof ChunkException.VolumeFailed
                             ? "has %d bytes on volume %s that cannot be read, and there is no other copy; look at that disk."
                                     + " The next run of verify tries again"
                             : "has lost %d bytes on volume %s, and there is no other copy; put the object again, or delete it")
@@ -327,11 +341,11 @@ public final class Verification {
         }
     }
 
-    private void tell(ContainerRef container, Copies copies, String what) {
+    private void tell(ContainerRef container, String owner, int index, String what) {
         try {
             if (directory.texts().all(SETTINGS).size() < MOST_TOLD) {
-                directory.texts().keep(name(container, copies),
-                        clock.millis() + "\n" + of(container, copies.owner()).replace('\n', ' ') + "\n" + what);
+                directory.texts().keep(name(container, owner, index),
+                        clock.millis() + "\n" + of(container, owner).replace('\n', ' ') + "\n" + what);
             }
         } catch (ObjectStoreException e) {
             LOG.warn("this finding was not saved; the next scrub will report it again: {}", e.getMessage());

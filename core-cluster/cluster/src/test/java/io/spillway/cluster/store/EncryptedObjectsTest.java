@@ -1,6 +1,7 @@
 package io.spillway.cluster.store;
 
 import java.io.ByteArrayOutputStream;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
@@ -50,6 +52,9 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.encryption.EncryptionSettings;
+import io.spillway.cluster.encryption.ObjectEncryption;
+import io.spillway.cluster.upkeep.Verification;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -279,5 +284,41 @@ class EncryptedObjectsTest {
                 out.write(buffer.array(), 0, buffer.position());
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 3 * BLOCK})
+    void tamperingRaisesAnAlarmUntilTheObjectIsReplaced(int size) throws Exception {
+        ObjectStat object = complete(begin("alarm"), size);
+        byte[] bytes = stored(object);
+        bytes[7] ^= 1;
+        assertRefused(forge(envelope(object), bytes, size));
+        node.verification().lookAtDoubts();
+        node.verification().forgetOldDamage();
+        assertThat(Verification.damage(node.directory())).containsOnlyKeys("bucket/forged");
+
+        forge(envelope(object), stored(object), size);
+        node.verification().forgetOldDamage();
+        assertThat(Verification.damage(node.directory())).isEmpty();
+    }
+
+    /** An encrypting copy asks for single bytes, to learn whether a block is the last. */
+    @Test
+    void aReadOfOneByteFetchesItsBlockAtOnce() throws Exception {
+        ObjectStat object = complete(begin("one byte"), 2 * BLOCK);
+        ObjectContent stored = node.reader(RemoteChunks.NONE).get(CONTEXT, object.ref());
+        var reads = new AtomicInteger();
+        var counted = (ObjectContent) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[]{ObjectContent.class}, (_, method, arguments) -> {
+                    reads.addAndGet(method.getName().equals("read") ? 1 : 0);
+                    return method.invoke(stored, arguments);
+                });
+        try (ObjectContent plain = new ObjectEncryption(node.directory(), EncryptionSettings.NONE).decrypt(counted, KEY,
+                () -> {})) {
+            ByteBuffer one = ByteBuffer.allocate(1);
+            assertThat(plain.read(one)).isEqualTo(1);
+            assertThat(one.array()).isEqualTo(text(0, 1));
+        }
+        assertThat(reads).hasValue(1);
     }
 }
