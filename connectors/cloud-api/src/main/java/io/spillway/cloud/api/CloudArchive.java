@@ -6,7 +6,7 @@ import io.spillway.cloud.api.CloudRef.ExactRef;
 
 /**
  * Has objects of an archive class made readable for a time, which takes the target minutes to days. A target without such
- * classes ({@link TargetCapabilities.Archives#NONE}) reads everything at once, and is never asked to restore.
+ * classes ({@link TargetCapabilities.Archives#NONE}) reads everything at once, whatever class its operator has named.
  */
 public interface CloudArchive {
     /** How long a restore may take; the slowest costs least. */
@@ -39,9 +39,9 @@ public interface CloudArchive {
      * Asks for a copy that can be read for so many days. While one is being made this changes nothing; if one is there, it
      * stays for so many days from now.
      *
-     * @throws CloudException.Refused if the object is in no archive class, or its class knows no such speed
+     * @throws CloudException.Refused if the service has archive classes and the object is in none, or its class knows no such speed
      */
     default void restore(ExactRef ref, int days, Speed speed) throws CloudException {
-        throw new CloudException.Refused("restoring \"" + ref.key() + "\"", "the target reads it at once");
+        // It can be read already.
     }
 }

@@ -340,8 +340,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     /** One copy is enough to be read. If a member refuses, the other one is asked. */
     @Override
     public void restore(ExactRef ref, int days, Speed speed) throws CloudException {
-        CloudException failure = new CloudException.Refused("restoring \"" + ref.key() + "\"",
-                "the targets read it at once");
+        CloudException failure = null;
         for (Copy copy : copies(ref)) {
             if (!(copy.readable() instanceof Readable.Always)) {
                 try {
@@ -352,7 +351,9 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
                 }
             }
         }
-        throw failure;
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     /** Opens the bytes of a copy as they should stand in a target. */

@@ -3,6 +3,7 @@ package io.spillway.cloud.api.contract;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
+import io.spillway.cloud.api.CloudArchive;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudReader.CloudContent;
@@ -10,6 +11,7 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.Generation;
 import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.TargetCapabilities;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,5 +140,15 @@ public interface ReadContract extends ContractTarget {
             content.close();
         }
         assertThat(read(stored.ref().ref(), ReadRange.of(1_999_999, 1))).hasSize(1);
+    }
+
+    /** An operator can give a folder the name of an archive class. */
+    @Test
+    default void aRestoreEndsAtOnceWhereThereIsNoArchive() throws Exception {
+        StoredObject stored = put("a/readable", new byte[1]);
+        if (store().capabilities().archives() == TargetCapabilities.Archives.NONE) {
+            store().restore(stored.ref(), 1, CloudArchive.Speed.BULK);
+        }
+        assertThat(store().readable(stored.ref())).isEqualTo(new CloudArchive.Readable.Always());
     }
 }
