@@ -27,7 +27,7 @@ final class RestoreProblems {
         List<String> problems = new ArrayList<>();
         if (rebuilt.totals().lost() > 0) {
             problems.add(
-                    "the bytes of %s (%s), which were on the lost node only; they are listed, and reading"
+                    "the bytes of %s (%s), which were on the lost node only, or were deleted since the backup; they are listed, and reading"
                             .formatted(Plural.count(rebuilt.totals().lost(), "object"),
                                     new DataSize(rebuilt.totals().lostBytes()))
                             + " one answers 503; their names are in "

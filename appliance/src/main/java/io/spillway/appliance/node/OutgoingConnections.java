@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.appliance.configuration.Configuration;
@@ -21,6 +22,7 @@ import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.api.network.Route;
 import io.spillway.cluster.api.access.InternalAddresses;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Makes the environment's proxy and {@code network.ca-file} the JVM's defaults, which every client without a setting of its own follows. */
 public final class OutgoingConnections {
@@ -39,6 +41,15 @@ public final class OutgoingConnections {
                         "network.ca-file: " + file + " cannot be read; check the path and its permissions", e);
             } catch (IllegalArgumentException e) {
                 throw new StartException("network.ca-file: " + file + ": " + e.getMessage(), e);
+            }
+        }
+        for (String name : List.of("HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy")) {
+            try {
+                var _ = Optional.ofNullable(System.getenv(name)).filter(value -> !value.isBlank()).map(String::strip)
+                        .map(Route::parse);
+            } catch (IllegalArgumentException e) {
+                LoggerFactory.getLogger(OutgoingConnections.class)
+                        .warn("{} is ignored: {}, and percent-encode a password (@ is %40)", name, e.getMessage());
             }
         }
         List<Route.Proxied> proxies = Stream.of("https", "http")
