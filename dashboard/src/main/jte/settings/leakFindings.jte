@@ -1,7 +1,9 @@
+@import java.time.Instant
 @import io.spillway.admin.KeyTraceAnswer
 @param KeyTraceAnswer trace
+@param Instant since
 @param String lead
-<p>${lead} @if(trace.findings().isEmpty())No user, key, role or grant comes from this key.@endif</p>
+<p>${lead} ${trace.scope(since)}</p>
 @for(var section : trace.sections().entrySet())
 <section>
 <h2>${section.getKey()}</h2>

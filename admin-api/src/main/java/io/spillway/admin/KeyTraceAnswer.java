@@ -1,5 +1,6 @@
 package io.spillway.admin;
 
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,20 @@ public record KeyTraceAnswer(String accessKeyId, List<KeyFinding> findings, Stri
      */
     @Serdeable
     public record KeyFinding(String state, String subject, String what, String document) {}
+
+    /** What a reader must know besides the findings since this time; may be empty. */
+    public String scope(Instant since) {
+        if (since.equals(Instant.EPOCH)) {
+            return findings.isEmpty() ? "No user, key, role or grant comes from this key." : "";
+        }
+        return (findings.isEmpty() ? "Nothing was found in this period. " : "") + "What the key granted before " + since
+                + " is not listed and stays in force; trace without a time to see it.";
+    }
+
+    public String revocationNotice() {
+        return "Key " + accessKeyId + " and its sessions no longer work."
+                + " Do not enable it, or they work again; delete it.";
+    }
 
     /** The findings under headings for people. */
     public Map<String, List<KeyFinding>> sections() {

@@ -28,6 +28,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.web.router.RouteAttributes;
 import io.spillway.admin.ErrorAnswer;
+import io.spillway.admin.KeyTraceAnswer;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.credentials.AdminKeys.Role;
@@ -205,6 +206,11 @@ public final class AccessFilter implements Ordered {
     private static void name(Object body, Map<String, String> subject) {
         if (body instanceof Map<?, ?> quota) {
             limits(quota, subject);
+        }
+        if (body instanceof KeyTraceAnswer trace) {
+            var revoked = trace.findings().stream().filter(finding -> finding.state().equals("revoked"))
+                    .map(finding -> finding.subject() + ": " + finding.what()).toList();
+            subject.put("revoked", cut(revoked.size() + " " + revoked));
         }
         if (!(body instanceof Record)) {
             return;

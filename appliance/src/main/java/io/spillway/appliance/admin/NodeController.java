@@ -2,6 +2,7 @@ package io.spillway.appliance.admin;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -61,7 +62,8 @@ public class NodeController {
         }
         UnaryOperator<Stream<AuditAnswer.Change>> selection = changes -> changes
                 .filter(change -> search == null || String.join(" ", change.time(), change.who(), change.what(),
-                        change.on(), change.result(), change.client()).contains(search))
+                        change.on(), change.result(), change.client()).toLowerCase(Locale.ROOT)
+                        .contains(search.toLowerCase(Locale.ROOT)))
                 .limit(limit);
         return nodes.isPresent() && nodes.get().isCluster()
                 ? nodes.get().read(selection)

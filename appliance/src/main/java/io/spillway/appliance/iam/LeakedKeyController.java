@@ -63,8 +63,13 @@ public class LeakedKeyController {
     @Needs(Role.OPERATOR)
     KeyTraceAnswer revokeKey(@PathVariable String id, @Body KeyRevocation body)
             throws IamException, ObjectStoreException {
-        return answer(id,
-                keys.get().revoke(RequestNamespace.current(), id, past(Parameter.read(text -> text, body.since()))));
+        String since = body.since();
+        if (since == null || since.isEmpty()) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "\"since\" is empty or missing; give the time of the leak, or " + Instant.EPOCH
+                            + " for all that the key ever did");
+        }
+        return answer(id, keys.get().revoke(RequestNamespace.current(), id, past(since)));
     }
 
     @Error

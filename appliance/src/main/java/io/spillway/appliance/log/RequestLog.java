@@ -43,6 +43,7 @@ public final class RequestLog implements RequestObserver {
                 values.put("error", failure.code());
                 failure.refused().ifPresent(refused -> values.put("refused", refused));
             });
+            request.caller().ifPresent(caller -> values.put("accessKeyId", caller.accessKeyId()));
             return values;
         }
     }

@@ -209,10 +209,21 @@ class PagesTest {
                         {"Statement": {"Effect": "Allow", "Principal": "*", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::raw-1"}}"""));
 
         assertThat(operator.get("/settings/keys/LEAKED/trace")).contains("Revoking the key removes", "s3:ListBucket");
-        assertThat(operator.post("/settings/keys/LEAKED/revoke", "since=2999-01-01T00:00").body())
+        assertThat(
+                operator.post("/settings/keys/LEAKED/revoke", "since=2999-01-01T00:00&shown=2999-01-01T00:00").body())
                 .contains("in the future");
+        assertThat(operator.post("/settings/keys/LEAKED/revoke", "since=2020-01-01T00:00&shown=").body())
+                .contains("press Show");
+        assertThat(operator.get("/settings/keys/LEAKED/trace?since=2020-01-01T00:00")).contains("Disable key LEAKED",
+                "hx-include=\"#since\"", "before 2020-01-01T00:00:00Z");
+        for (String body : List.of("{}", "{\"since\":\"\"}")) {
+            assertThat(send(request("/v1/keys/LEAKED/revoke").header("Authorization", "Bearer " + OWNER.reveal())
+                    .header("Content-Type", "application/json").POST(BodyPublishers.ofString(body))).body())
+                    .contains("give the time of the leak");
+        }
         assertThat(tier.keys().find("LEAKED")).isPresent();
-        assertThat(operator.post("/settings/keys/LEAKED/revoke", "since=").body()).contains("<h2>Revoked", "raw-1");
+        assertThat(operator.post("/settings/keys/LEAKED/revoke", "since=&shown=").body()).contains("Do not enable",
+                "<h2>Revoked", "raw-1");
         assertThat(tier.keys().find("LEAKED")).isEmpty();
         assertThat(tier.store().configuration(bucket).access().policy()).isEmpty();
     }

@@ -61,9 +61,9 @@ class LogsTest {
         List<String> requests = Files.readAllLines(folder.resolve("data/logs/requests.log"));
         assertThat(requests).hasSize(2);
         assertThat(requests.getFirst()).matches("[0-9T:.-]+Z id=4f2a account=research operation=PutObject "
-                + "bucket=raw-1 status=200 received=5000 sent=0 ms=12.35 client=10.0.0.7")
+                + "bucket=raw-1 status=200 received=5000 sent=0 ms=12.35 client=10.0.0.7 accessKeyId=KEY")
                 .doesNotContain("secret-plan");
-        assertThat(requests.getLast()).endsWith("error=NotImplemented refused=x-amz-acl");
+        assertThat(requests.getLast()).endsWith("error=NotImplemented refused=x-amz-acl accessKeyId=KEY");
         assertThat(Files.readString(folder.resolve("data/logs/audit.log"))).endsWith(
                 " who=alice what=\"POST /v1/targets\" on.name=cold on.type=s3 result=done status=200 client=10.0.0.7\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("data/logs"))))

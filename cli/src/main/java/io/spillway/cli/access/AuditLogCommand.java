@@ -32,6 +32,9 @@ public final class AuditLogCommand extends ClientCommand {
             List<String> unread = Objects.requireNonNullElse(log.unreadNodes(), List.of());
             unread.forEach(node -> answer
                     .preface("Node " + node + " does not answer; entries that it has not passed on are missing."));
+            if (log.changes().size() == limit) {
+                answer.preface("The limit of " + limit + " is reached; raise --limit to see any older entries.");
+            }
             answer.print(json,
                     () -> log.changes().isEmpty()
                             ? "no entries\n"

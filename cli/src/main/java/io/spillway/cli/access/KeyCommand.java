@@ -121,7 +121,7 @@ public final class KeyCommand extends ConsoleCommand {
             "  spillway key trace SPWYABCDEFGHIJKLMNOP --since 3d"})
     int trace(@Mixin LeakOptions leak, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
-        return answer.show(appliance, AccessCalls.traceKey(leak.id, leak.since), KeyCommand::findings);
+        return answer.show(appliance, AccessCalls.traceKey(leak.id, leak.since), trace -> findings(trace, leak.since));
     }
 
     @Command(name = "revoke", description = {
@@ -132,21 +132,21 @@ public final class KeyCommand extends ConsoleCommand {
             @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             if (!confirmation.isGiven()) {
-                confirmation.require(findings(client.call(AccessCalls.traceKey(leak.id, leak.since)))
+                confirmation.require(findings(client.call(AccessCalls.traceKey(leak.id, leak.since)), leak.since)
                         + "The key will be disabled. Removals cannot be undone; key trace --json saves the policies.");
             }
             String json = client.json(AccessCalls.revokeKey(leak.id, leak.since));
             KeyTraceAnswer result = AdminClient.read(json, KeyTraceAnswer.class);
-            answer.print(json, () -> "Key " + leak.id + " and its sessions no longer work.\n" + findings(result));
+            answer.print(json, () -> result.revocationNotice() + "\n" + findings(result, leak.since));
             return result.findings().stream().allMatch(finding -> finding.state().equals("revoked"))
                     ? ExitCode.DONE
                     : ExitCode.PARTLY;
         }
     }
 
-    private static String findings(KeyTraceAnswer trace) {
-        var text = new StringBuilder(
-                trace.findings().isEmpty() ? "No user, key, role or grant comes from this key.\n" : "");
+    private static String findings(KeyTraceAnswer trace, Instant since) {
+        String scope = trace.scope(since);
+        var text = new StringBuilder(scope.isEmpty() ? "" : scope + "\n");
         trace.sections().forEach((heading, findings) -> {
             text.append(heading).append(":\n");
             findings.forEach(finding -> text.append("  ").append(finding.subject()).append(": ").append(finding.what())

@@ -38,17 +38,21 @@ public class LeakedKeyPages {
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         String since = request.getParameters().getFirst("since").orElse("");
-        KeyTraceAnswer trace = visit.call(AccessCalls.traceKey(id, instant(since)));
-        return Visit.show(out -> JteleakGenerated.render(out, null, visit, trace, since));
+        Instant cutoff = instant(since);
+        KeyTraceAnswer trace = visit.call(AccessCalls.traceKey(id, cutoff));
+        return Visit.show(out -> JteleakGenerated.render(out, null, visit, trace, since, cutoff));
     }
 
     @Post("/revoke")
     HttpResponse<String> revoke(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        KeyTraceAnswer result = PageAccess.visit(request)
-                .call(AccessCalls.revokeKey(id, instant(form.getOrDefault("since", ""))));
+        Instant since = instant(form.getOrDefault("since", ""));
+        if (!since.equals(instant(form.getOrDefault("shown", "")))) {
+            throw new RefusedException("the list is for another time than the one you typed; press Show, then revoke");
+        }
+        KeyTraceAnswer result = PageAccess.visit(request).call(AccessCalls.revokeKey(id, since));
         return Visit.show(
-                out -> JteleakFindingsGenerated.render(out, null, result, "The key and its sessions no longer work."));
+                out -> JteleakFindingsGenerated.render(out, null, result, since, result.revocationNotice()));
     }
 
     private static Instant instant(String text) throws RefusedException {

@@ -141,7 +141,7 @@ public final class LeakedKeys {
                 .forEach(step -> accounts.add(step.account));
         if (accounts.isEmpty()) {
             throw new IamException(Code.NO_SUCH_ENTITY, "there is no access key " + key
-                    + ", and no recorded grant comes from it; if it was deleted, search for it with: spillway cluster audit --search "
+                    + ", and no recorded grant comes from it in the traced period; if it was deleted, search for it with: spillway cluster audit --search "
                     + key);
         }
         return accounts;

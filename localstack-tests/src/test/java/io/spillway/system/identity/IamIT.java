@@ -49,8 +49,9 @@ class IamIT {
                 .doesNotContain("by-owner");
         assertThat(revocation.code()).isEqualTo(4);
         IdentityScripts.run("leak.py", node, data);
-        assertThat(CommandProcess.within("cluster", "audit", "--search", key, "--data", data).out())
-                .contains(key + "/revoke").doesNotContain("TYPO");
+        assertThat(CommandProcess
+                .within("cluster", "audit", "--search", key + "/REVOKE", "--limit", "1", "--data", data).out())
+                .contains(key + "/revoke", "user/child", "raise --limit").doesNotContain("TYPO");
     }
 
     @Test

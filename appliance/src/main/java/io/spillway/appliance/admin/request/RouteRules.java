@@ -31,6 +31,8 @@ record RouteRules(String method, String path) {
     private static final Map<String, Set<String>> MAY_BE_EMPTY = Map.ofEntries(
             Map.entry("expired/*/restore", Set.of("prefix")),
             Map.entry("functions", Set.of("module", "on", "filter", "role", "hosts", "memory", "timeout", "maxOutput")),
+            // The route refuses it, since leaving it out is no remedy.
+            Map.entry("keys/*/revoke", Set.of("since")),
             Map.entry("placement/download", Set.of("host")),
             Map.entry("policy-plans/*/apply", Set.of("text")),
 
