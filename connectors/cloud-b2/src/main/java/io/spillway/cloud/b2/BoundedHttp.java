@@ -1,13 +1,17 @@
 package io.spillway.cloud.b2;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
+import com.backblaze.b2.client.contentSources.B2Headers;
 import com.backblaze.b2.client.webApiHttpClient.HttpClientFactory;
 import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.api.network.Route;
+import io.spillway.line.Lane;
+import io.spillway.line.timeout.StallWatch;
 import org.apache.http.HttpEntityEnclosingRequest;
 import org.apache.http.HttpHost;
 import org.apache.http.HttpRequest;
@@ -22,6 +26,7 @@ import org.apache.http.conn.ClientConnectionManager;
 import org.apache.http.conn.socket.ConnectionSocketFactory;
 import org.apache.http.conn.socket.PlainConnectionSocketFactory;
 import org.apache.http.conn.ssl.SSLConnectionSocketFactory;
+import org.apache.http.entity.HttpEntityWrapper;
 import org.apache.http.impl.client.BasicCredentialsProvider;
 import org.apache.http.impl.client.CloseableHttpClient;
 import org.apache.http.impl.client.HttpClientBuilder;
@@ -128,8 +133,15 @@ final class BoundedHttp implements HttpClientFactory {
             }
             bounded.setConfig(limits);
             if (bounded instanceof HttpEntityEnclosingRequest sending && sending.getEntity() != null) {
-                try (StallWatch watch = new StallWatch(bounded, silence)) {
-                    sending.setEntity(watch.over(sending.getEntity()));
+                // A part is the only upload that B2 can take twice without keeping both.
+                try (StallWatch watch = new StallWatch(bounded::abort, silence,
+                        Lane.currentSlot().filter(_ -> bounded.containsHeader(B2Headers.PART_NUMBER)))) {
+                    sending.setEntity(new HttpEntityWrapper(sending.getEntity()) {
+                        @Override
+                        public void writeTo(OutputStream out) throws IOException {
+                            super.writeTo(watch.over(out));
+                        }
+                    });
                     return client.execute(host, bounded, context);
                 }
             }

@@ -1,4 +1,4 @@
-package io.spillway.cloud.b2;
+package io.spillway.line.timeout;
 
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -7,44 +7,35 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-import com.backblaze.b2.client.contentSources.B2Headers;
 import io.spillway.line.Lane;
-import org.apache.http.HttpEntity;
-import org.apache.http.client.methods.HttpRequestBase;
-import org.apache.http.entity.HttpEntityWrapper;
 
 /**
  * Aborts a request whose body the other side does not take: a time limit of the socket bounds only what is read. One write
  * that lasts as long as the limit is a stall; a slow line goes on, since each write is small.
  */
-final class StallWatch implements AutoCloseable {
+public final class StallWatch implements AutoCloseable {
     private static final long NOT_WRITING = -1;
     /** Looks so many times within the limit. */
     private static final int LOOKS = 60;
 
-    private final HttpRequestBase request;
+    private final Runnable abort;
     private final Duration limit;
     private final long begun = System.nanoTime();
     private final AtomicLong writingSince = new AtomicLong(NOT_WRITING);
-    /** Of a part, the only upload that B2 can take twice without keeping both. */
     private final Optional<Lane.Slot> slot;
     private final Thread watching;
 
-    StallWatch(HttpRequestBase request, Duration limit) {
-        this.request = request;
+    /** @param slot of a request that may be repeated if it straggles */
+    public StallWatch(Runnable abort, Duration limit, Optional<Lane.Slot> slot) {
+        this.abort = abort;
         this.limit = limit;
-        this.slot = Lane.currentSlot().filter(_ -> request.containsHeader(B2Headers.PART_NUMBER));
-        this.watching = Thread.ofVirtual().name("b2-upload-watch").start(this::watch);
+        this.slot = slot;
+        this.watching = Thread.ofVirtual().name("upload-watch").start(this::watch);
     }
 
     /** The body, watched while it is written. */
-    HttpEntity over(HttpEntity body) {
-        return new HttpEntityWrapper(body) {
-            @Override
-            public void writeTo(OutputStream out) throws IOException {
-                super.writeTo(new Watched(out));
-            }
-        };
+    public OutputStream over(OutputStream body) {
+        return new Watched(body);
     }
 
     private void watch() {
@@ -52,7 +43,7 @@ final class StallWatch implements AutoCloseable {
             while (!stalls() && slot.filter(Lane.Slot::repeatAsStraggler).isEmpty()) {
                 Thread.sleep(limit.dividedBy(LOOKS));
             }
-            request.abort();
+            abort.run();
         } catch (InterruptedException _) {
             // The body is out, and its answer is there or has failed.
         }
