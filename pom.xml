@@ -47,6 +47,7 @@
     <axe.version>4.11.3</axe.version>
     <aws-crt.version>0.50.0</aws-crt.version>
     <aws-sdk.version>2.56.0</aws-sdk.version>
+    <azure-sdk.version>1.3.8</azure-sdk.version>
     <b2-sdk.version>6.2.1</b2-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.2.4</caffeine.version>
@@ -140,6 +141,7 @@
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-directory</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-b2</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>cloud-azure</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-ec2</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>swift-gateway</artifactId><version>${project.version}</version></dependency>
@@ -157,7 +159,8 @@
       <dependency><groupId>io.spillway</groupId><artifactId>dashboard</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>appliance</artifactId><version>${project.version}</version></dependency>
 
-      <!-- The AWS BOM, Netty and the protobuf pin come before the Micronaut BOM, which would lower all three. -->
+      <!-- The BOMs of the clouds, Netty and the protobuf pin come before the Micronaut BOM, which would lower them all. -->
+      <dependency><groupId>com.azure</groupId><artifactId>azure-sdk-bom</artifactId><version>${azure-sdk.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>bom</artifactId>

@@ -47,6 +47,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-directory</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-b2</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cloud-azure</artifactId><scope>runtime</scope></dependency>
     <!-- Provided, so that it stays out of the folder that the appliance starts from: see gather-ec2 below. -->
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-ec2</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

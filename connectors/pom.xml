@@ -16,6 +16,7 @@
     <module>cloud-directory</module>
     <module>cloud-s3</module>
     <module>cloud-b2</module>
+    <module>cloud-azure</module>
     <module>cloud-ec2</module>
     <module>s3-gateway</module>
     <module>swift-gateway</module>

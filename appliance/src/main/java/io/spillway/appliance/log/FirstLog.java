@@ -1,5 +1,7 @@
 package io.spillway.appliance.log;
 
+import java.util.List;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -29,6 +31,8 @@ public final class FirstLog extends ContextAwareBase implements Configurator {
         logs.getLogger("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogWorker").setLevel(Level.ERROR);
         // All groups have one Raft ID, so each after the first fails to register with JMX, which nothing reads.
         logs.getLogger("org.apache.ratis.util.JmxRegister").setLevel(Level.OFF);
+        // They log each exception that they throw.
+        List.of("com.azure", "com.microsoft.aad").forEach(sdk -> logs.getLogger(sdk).setLevel(Level.OFF));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 }

@@ -60,6 +60,9 @@ class ArchitectureTest {
     static final ArchRule BACKBLAZE_STAYS_IN_ITS_CONNECTOR = only("com.backblaze..", "io.spillway.cloud.b2..");
 
     @ArchTest
+    static final ArchRule AZURE_STAYS_IN_ITS_CONNECTOR = only("com.azure..", "io.spillway.cloud.azure..");
+
+    @ArchTest
     static final ArchRule RATIS_STAYS_IN_THE_DIRECTORY = only("org.apache.ratis..", "io.spillway.cluster.directory..");
 
     @ArchTest

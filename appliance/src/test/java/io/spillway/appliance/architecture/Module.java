@@ -17,7 +17,7 @@ record Module(String root, Set<String> known) {
             module("erasure"),
             module("cluster.api", "policy"), module("cluster", "keys", "cluster.api", "policy", "erasure"),
             module("cloud.directory", "cloud.api"), module("cloud.s3", "cloud.api"), module("cloud.b2", "cloud.api"),
-            module("cloud.ec2", "cloud.api"),
+            module("cloud.azure", "cloud.api"), module("cloud.ec2", "cloud.api"),
             module("gateway.s3", "cluster.api", "policy"), module("tier", "cluster.api", "cloud.api", "policy"),
             module("gateway.swift", "gateway.s3", "cluster.api", "policy"),
             module("transfer", "cloud.api", "cluster.api", "policy"), module("mount", "transfer"),

@@ -35,6 +35,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestore.Subject;
 import io.spillway.tier.pack.PackName;
+import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +62,8 @@ public final class ArchiveRestores {
     private static final Duration LONGEST_REST = Duration.ofMinutes(30);
     /** After a refusal nothing more is asked of the target for a while: thousands of objects may wait for the same. */
     private static final Duration REFUSED = Duration.ofMinutes(1);
+    /** Each time costs a listing in a target that needs it. */
+    private static final Duration EXPIRE_EVERY = Duration.ofHours(6);
     private static final long NEARLY_A_DAY = 22;
     private static final int LOCKS = 64;
     private static final String NAME = "restore/";
@@ -73,6 +76,7 @@ public final class ArchiveRestores {
     private final KeptTexts texts;
     /** All of them, as they were when they were last read here, with what this node has changed since. */
     private final Map<Subject, ArchiveRestore> known = new ConcurrentHashMap<>();
+    private volatile Instant nextExpiry = Instant.MIN;
     private long readAgain = System.nanoTime();
     /** When the target is to be asked again whether a restore is done; at once after a start. */
     private final Map<Subject, Instant> looks = new ConcurrentHashMap<>();
@@ -315,6 +319,28 @@ public final class ArchiveRestores {
             }
         }
         return done;
+    }
+
+    /** Has the targets remove restored copies whose time is over, a few times a day. */
+    public void expireCopies() {
+        Instant now = clock.instant();
+        if (now.isBefore(nextExpiry)) {
+            return;
+        }
+        nextExpiry = now.plus(EXPIRE_EVERY);
+        for (Target target : targets.names().stream().flatMap(name -> targets.find(name).stream()).toList()) {
+            String alarm = "restored copies in target " + target.name();
+            try {
+                target.store().expireRestores();
+                alarms.clear(alarm);
+            } catch (CloudException e) {
+                nextExpiry = now.plus(LONGEST_REST);
+                // An outage has an alarm of its own.
+                if (!(e instanceof CloudException.Unavailable)) {
+                    alarms.raise(alarm, "cannot be deleted, and stay on the bill: " + e.getMessage());
+                }
+            }
+        }
     }
 
     /** Whoever asked does not wait for it, and the next look at all tells that it is done. */

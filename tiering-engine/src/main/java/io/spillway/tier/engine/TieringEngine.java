@@ -469,6 +469,7 @@ public final class TieringEngine implements AutoCloseable {
                 wake.release();
             }
         } while (!closed && parts.ahead().ask());
+        parts.restores().expireCopies();
     }
 
     /** Defines a task that waits between its runs by itself, because an event can end the wait. */

@@ -44,4 +44,7 @@ public interface CloudArchive {
     default void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         // It can be read already.
     }
+
+    /** Removes the copies whose days are over, if the target does not do that by itself. The engine calls it a few times a day. */
+    default void expireRestores() throws CloudException {}
 }

@@ -68,6 +68,11 @@ public abstract class ForwardingCloudStore extends ForwardingCloudReader impleme
     }
 
     @Override
+    public void expireRestores() throws CloudException {
+        store.expireRestores();
+    }
+
+    @Override
     public ObjectLockSupport objectLock() throws CloudException {
         return store.objectLock();
     }

@@ -51,7 +51,19 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
      * @param leastBytes that the target takes as a part, the last one aside
      * @param most parts of an object
      */
-    public record Parts(long resumableFrom, long bytes, long leastBytes, int most) {}
+    public record Parts(long resumableFrom, long bytes, long leastBytes, int most, Unfinished unfinished) {
+        public Parts(long resumableFrom, long bytes, long leastBytes, int most) {
+            this(resumableFrom, bytes, leastBytes, most, Unfinished.LISTED);
+        }
+    }
+
+    /** What becomes of the parts of an upload that nobody finishes. */
+    public enum Unfinished {
+        /** They stay until the upload, which {@link CloudReader#uploads} lists, is cancelled. */
+        LISTED,
+        /** The target deletes them after some days. It lists no uploads, and cancelling one does nothing. */
+        EXPIRING
+    }
 
     /** Whether there are classes from which an object has to be restored before it is read. */
     public enum Archives {
@@ -66,7 +78,9 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
         /** No. */
         NONE,
         /** A removal is {@link CloudException.AccessDenied} until the lock ends. */
-        REMOVED_LATER
+        REMOVED_LATER,
+        /** As {@link #REMOVED_LATER}. Though keys have no versions, a locked object stays listed and readable after its key was overwritten. */
+        OUTLIVE_THEIR_KEY
     }
 
     public TargetCapabilities {

@@ -46,7 +46,9 @@ sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, Exclusiv
 
     /** The newest version of the marker that is under object lock. */
     static Optional<Owner> locked(CloudStore store) throws CloudException {
-        if (store.capabilities().versions() == TargetCapabilities.Versions.KEPT) {
+        TargetCapabilities can = store.capabilities();
+        if (can.versions() == TargetCapabilities.Versions.KEPT
+                || can.locks() == TargetCapabilities.Locks.OUTLIVE_THEIR_KEY) {
             for (Listing.Item item : store.listAll(TargetOwnership.MARKER.value(), CloudRemover.MAX_DELETES)) {
                 if (item instanceof Listing.Stored stored && stored.key().equals(TargetOwnership.MARKER)
                         && store.recorded(stored.ref().ref()).lockedUntil().isPresent()) {

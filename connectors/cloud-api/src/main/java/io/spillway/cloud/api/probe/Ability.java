@@ -50,7 +50,7 @@ public record Ability(String name, String value) {
                     case RESTORED_FIRST -> "read once restored";
                 }), new Ability("locked objects", switch (can.locks()) {
                     case NONE -> "none";
-                    case REMOVED_LATER -> "removed once the lock ends";
+                    case REMOVED_LATER, OUTLIVE_THEIR_KEY -> "removed once the lock ends";
                 }));
     }
 

@@ -145,9 +145,10 @@ final class FullProbe {
     }
 
     private void inParts(TargetCapabilities.Parts parts) {
+        boolean listed = parts.unfinished() == TargetCapabilities.Unfinished.LISTED;
         ProbeSource large = ProbeSource.of(Math.max(parts.resumableFrom(), parts.bytes() + 1) + SMALL);
         if (run.step(Action.INTERRUPT, () -> interrupt("large", large.breakingAt(parts.bytes() + 1)),
-                _ -> "interrupted behind its first part, and listed").isPresent()) {
+                _ -> "interrupted behind its first part" + (listed ? ", and listed" : "")).isPresent()) {
             run.step(Action.RESUME, () -> put("large", large, PutCondition.ALWAYS),
                     stored -> stored.length() + " bytes, with their digest")
                     .ifPresent(stored -> step(Action.READ_BACK,
@@ -158,7 +159,7 @@ final class FullProbe {
             UploadId upload = interrupt("cancelled", large.breakingAt(1));
             store.cancel(upload);
             require(!uploads().contains(upload), "the cancelled upload is still listed");
-            return "no longer listed";
+            return listed ? "no longer listed" : "not needed: the target deletes unfinished parts by itself";
         });
     }
 
@@ -168,7 +169,9 @@ final class FullProbe {
             throw new CloudException.Corrupt("the target stored an object of which it got only a part");
         } catch (ProbeSource.BrokenException _) {
             Optional<UploadId> upload = journal.find();
-            require(upload.isPresent() && uploads().contains(upload.get()),
+            require(upload.isPresent()
+                    && (store.capabilities().parts().unfinished() == TargetCapabilities.Unfinished.EXPIRING
+                            || uploads().contains(upload.get())),
                     "the unfinished upload is not listed, so that those of a lost node would never be removed");
             return upload.orElseThrow();
         } catch (IOException e) {

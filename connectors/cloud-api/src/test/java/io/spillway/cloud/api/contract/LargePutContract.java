@@ -16,6 +16,7 @@ import io.spillway.cloud.api.CloudSource.CorruptSourceException;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.TargetCapabilities;
 import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,10 @@ public interface LargePutContract extends ContractTarget {
 
     private List<UploadId> uploads() throws CloudException {
         return store().uploads("", ListCursor.START, 1000).uploads().stream().map(UploadListing.Open::upload).toList();
+    }
+
+    private boolean listsUploads() throws CloudException {
+        return store().capabilities().parts().unfinished() == TargetCapabilities.Unfinished.LISTED;
     }
 
     private void holds(PatternSource source, StoredObject stored) throws CloudException, IOException {
@@ -102,7 +107,7 @@ public interface LargePutContract extends ContractTarget {
         PatternSource source = largeSource(2);
         CountingJournal journal = new CountingJournal();
         UploadId upload = interrupt(source, journal);
-        assertThat(uploads()).containsExactly(upload);
+        assertThat(uploads()).isEqualTo(listsUploads() ? List.of(upload) : List.of());
         assertThat(listAll("", 1000)).isEmpty();
         assertThatThrownBy(() -> store().stat(CloudRef.newest(LARGE))).isInstanceOf(CloudException.NotFound.class);
 
@@ -117,7 +122,7 @@ public interface LargePutContract extends ContractTarget {
     @Test
     default void anUploadIsListedUnderItsExactKey() throws Exception {
         UploadId upload = interrupt(new CloudKey("a b+c%20d/ü&<😀"), largeSource(9), new CountingJournal());
-        assertThat(uploads()).containsExactly(upload);
+        assertThat(uploads()).isEqualTo(listsUploads() ? List.of(upload) : List.of());
         store().cancel(upload);
         assertThat(uploads()).isEmpty();
     }
@@ -140,7 +145,7 @@ public interface LargePutContract extends ContractTarget {
         store().cancel(upload);
 
         holds(source, put(source, PutCondition.ALWAYS, journal));
-        assertThat(journal.recorded()).hasSize(2);
+        assertThat(journal.recorded()).hasSize(listsUploads() ? 2 : 1);
     }
 
     @Test
@@ -213,6 +218,10 @@ public interface LargePutContract extends ContractTarget {
                     .isInstanceOf(IOException.class);
         }
         UploadListing first = store().uploads("large/", ListCursor.START, 1);
+        if (!listsUploads()) {
+            assertThat(first).isEqualTo(new UploadListing(List.of(), Optional.empty()));
+            return;
+        }
         UploadListing second = store().uploads("large/", first.next().orElseThrow(), 1);
         assertThat(first.uploads()).extracting(UploadListing.Open::upload).isEqualTo(one.recorded());
         assertThat(second.uploads()).extracting(UploadListing.Open::upload).isEqualTo(two.recorded());

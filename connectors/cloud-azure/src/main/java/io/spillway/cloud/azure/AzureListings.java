@@ -1,0 +1,116 @@
+package io.spillway.cloud.azure;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+import com.azure.core.http.rest.PagedIterable;
+import com.azure.storage.blob.models.AccessTier;
+import com.azure.storage.blob.models.BlobItem;
+import com.azure.storage.blob.models.BlobItemProperties;
+import com.azure.storage.blob.models.BlobListDetails;
+import com.azure.storage.blob.models.ListBlobsOptions;
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.Generation;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cloud.azure.AzureExceptions.Effect;
+/** Lists current blobs, and those previous versions that were locked: they must outlast an attacker's overwrite or delete. */
+record AzureListings(AzureContainer container) {
+    private static final int FEW = 16;
+
+    Listing list(String prefix, ListCursor after, int limit) throws CloudException {
+        Listing.requireLimit(limit);
+        return AzureExceptions.call(container.doing("listing", prefix), Effect.NONE, () -> page(prefix, after, limit));
+    }
+
+    private Listing page(String prefix, ListCursor after, int limit) {
+        String from = switch (after) {
+            case ListCursor.Start _ -> "";
+            case ListCursor.AfterKey last -> last.key().value();
+            case ListCursor.AfterItem last -> last.key().value();
+        };
+        String below = after instanceof ListCursor.AfterItem last ? last.id() : "";
+        List<BlobItem> found = new ArrayList<>();
+        for (BlobItem item : items(prefix, from, limit + FEW)) {
+            // Azure gives a name's oldest version first, so a page needs all of them.
+            if (found.size() > limit && !item.getName().equals(found.getLast().getName())) {
+                break;
+            }
+            int order = name(item).compareTo(from);
+            if ((order > 0 || order == 0 && age(item).compareTo(below) < 0) && (isCurrent(item) || wasLocked(item))
+                    && isOurs(item, prefix)) {
+                found.add(item);
+            }
+        }
+        found.sort(
+                Comparator.comparing(BlobItem::getName).thenComparing(AzureListings::age, Comparator.reverseOrder()));
+        List<BlobItem> page = found.subList(0, Math.min(limit, found.size()));
+        return new Listing(page.stream().map(this::stored).toList(), found.size() > limit
+                ? Optional.of(new ListCursor.AfterItem(new CloudKey(name(page.getLast())), age(page.getLast())))
+                : Optional.empty());
+    }
+
+    /** Empty unless the account has, or had, versioning. */
+    List<BlobItem> previousVersions(CloudKey key) throws CloudException {
+        return AzureExceptions.call(container.doing("listing the versions of", key), Effect.NONE,
+                () -> items(key.value(), "", FEW).stream().takeWhile(item -> name(item).equals(key.value()))
+                        .filter(item -> !isCurrent(item)).toList());
+    }
+
+    private PagedIterable<BlobItem> items(String prefix, String from, int pageSize) {
+        var options = new ListBlobsOptions().setMaxResultsPerPage(pageSize).setDetails(
+                new BlobListDetails().setRetrieveVersions(true).setRetrieveImmutabilityPolicy(true)
+                        .setRetrieveLegalHold(true));
+        if (!(container.prefix() + prefix).isEmpty()) {
+            options.setPrefix(container.prefix() + prefix);
+        }
+        if (!from.isEmpty() && from.startsWith(prefix)) {
+            options.setStartFrom(container.prefix() + from);
+        }
+        return container.client().listBlobs(options, null);
+    }
+
+    private String name(BlobItem item) {
+        return item.getName().substring(container.prefix().length());
+    }
+
+    private boolean isOurs(BlobItem item, String prefix) {
+        try {
+            return !new CloudKey(name(item)).value().startsWith(AzureRestores.FOLDER)
+                    || prefix.equals(AzureRestores.FOLDER);
+        } catch (IllegalArgumentException _) {
+            // Another program's name, such as a folder's.
+            return false;
+        }
+    }
+
+    /** Version IDs are timestamps. A blob without one is newer than all. */
+    private static String age(BlobItem item) {
+        return Objects.requireNonNullElse(item.getVersionId(), "~");
+    }
+
+    private static boolean isCurrent(BlobItem item) {
+        return item.getVersionId() == null || Boolean.TRUE.equals(item.isCurrentVersion());
+    }
+
+    static boolean wasLocked(BlobItem item) {
+        return item.getProperties().getImmutabilityPolicy().getExpiryTime() != null
+                || Boolean.TRUE.equals(item.getProperties().hasLegalHold());
+    }
+
+    static String etag(BlobItem item) {
+        return AzureContainer.unquoted(item.getProperties().getETag());
+    }
+
+    private Listing.Item stored(BlobItem item) {
+        BlobItemProperties blob = item.getProperties();
+        return new Listing.Stored(new ExactRef(new CloudKey(name(item)), new Generation.Tagged(etag(item))),
+                blob.getContentLength(),
+                blob.getLastModified().toInstant(), AccessTier.ARCHIVE.equals(blob.getAccessTier()));
+    }
+}

@@ -1,0 +1,95 @@
+package io.spillway.cloud.azure;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Gatherers;
+
+import com.azure.core.util.Context;
+import com.azure.storage.blob.models.BlobItem;
+import com.azure.storage.blob.models.BlobRequestConditions;
+import com.azure.storage.blob.specialized.BlobClientBase;
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.Generation;
+import io.spillway.cloud.azure.AzureExceptions.Effect;
+/** Deletes blobs, and the versions that an account with versioning would keep on the bill. */
+record AzureRemovals(AzureContainer container, AzureReads reads) {
+    /** Requests for single blobs in flight; the pool has so many connections beside its lanes. */
+    private static final int AT_ONCE = 32;
+
+    /** Succeeds if the blob is absent. */
+    void delete(ExactRef ref) throws CloudException {
+        String doing = container.doing("deleting", ref.key());
+        if (!(ref.generation() instanceof Generation.Tagged(String etag))) {
+            throw new CloudException.Refused(doing, "blobs are named by entity tag");
+        }
+        try {
+            // An earlier attempt may have got no further than to make it a previous version.
+            delete(reads.find(ref.key(), etag, _ -> true));
+        } catch (CloudException.NotFound _) {
+            // Deleted before.
+        }
+    }
+
+    void delete(AzureBlob blob) throws CloudException {
+        if (blob.isLocked()) {
+            throw new CloudException.AccessDenied(container.doing("deleting", blob.key()) + ": the blob is "
+                    + blob.retainedUntil().filter(blob.seen()::isBefore).map(until -> "locked until " + until)
+                            .orElse("under a legal hold"));
+        }
+        if (blob.client().getVersionId() == null) {
+            send(blob.key(), blob.client(), new BlobRequestConditions().setIfMatch(AzureContainer.quoted(blob.etag())));
+        }
+        if (blob.properties().getVersionId() != null) {
+            deleteVersion(blob.key(), blob.properties().getVersionId());
+        }
+    }
+
+    /** Deletes the older versions of a blob, except those that were locked, which listings show. */
+    void deleteReplaced(AzureBlob blob) throws CloudException {
+        String newest = blob.properties().getVersionId();
+        if (newest != null) {
+            for (BlobItem version : reads.listings().previousVersions(blob.key())) {
+                if (version.getVersionId().compareTo(newest) < 0 && !AzureListings.wasLocked(version)) {
+                    deleteVersion(blob.key(), version.getVersionId());
+                }
+            }
+        }
+    }
+
+    private void deleteVersion(CloudKey key, String version) throws CloudException {
+        send(key, container.blob(key).getVersionClient(version), new BlobRequestConditions());
+    }
+
+    private void send(CloudKey key, BlobClientBase blob, BlobRequestConditions conditions) throws CloudException {
+        try {
+            var _ = AzureExceptions.call(container.doing("deleting", key), Effect.VISIBLE,
+                    () -> blob.deleteWithResponse(null, conditions, null, Context.NONE));
+        } catch (CloudException.NotFound _) {
+            // The answer to the first attempt was lost.
+        }
+    }
+
+    interface Step<T> {
+        void take(T item) throws CloudException;
+    }
+
+    /** Takes the steps concurrently, and returns their failures in order. An outage ends them all, rather than timing out for each. */
+    static <T> List<Optional<CloudException>> each(List<T> items, Step<T> step) {
+        var outage = new AtomicReference<Optional<CloudException>>(Optional.empty());
+        return items.stream()
+                .gather(Gatherers.<T, Optional<CloudException>>mapConcurrent(AT_ONCE, item -> outage.get().or(() -> {
+                    try {
+                        step.take(item);
+                        return Optional.empty();
+                    } catch (CloudException e) {
+                        if (e instanceof CloudException.Unavailable || e instanceof CloudException.OutcomeUnknown) {
+                            outage.set(Optional.of(e));
+                        }
+                        return Optional.of(e);
+                    }
+                }))).toList();
+    }
+}

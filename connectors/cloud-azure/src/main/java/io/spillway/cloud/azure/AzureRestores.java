@@ -1,0 +1,171 @@
+package io.spillway.cloud.azure;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import com.azure.core.http.HttpMethod;
+import com.azure.core.util.Context;
+import com.azure.storage.blob.BlobClient;
+import com.azure.storage.blob.models.AccessTier;
+import com.azure.storage.blob.models.BlobProperties;
+import com.azure.storage.blob.models.CopyStatusType;
+import com.azure.storage.blob.models.RehydratePriority;
+import io.spillway.cloud.api.Checksum;
+import io.spillway.cloud.api.CloudArchive.Readable;
+import io.spillway.cloud.api.CloudArchive.Speed;
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.cloud.api.CloudReader.ReadRange;
+import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.CloudRemover;
+import io.spillway.cloud.api.Generation;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cloud.api.RunningChecksum;
+import io.spillway.cloud.azure.AzureExceptions.Effect;
+
+/**
+ * Rehydrates an archived blob into a temporary Hot copy. Changing the blob's own tier would be billed as an early deletion, and would
+ * start its 180 days again. The copy's metadata holds its days, so any node, or a restored one, can expire it.
+ */
+record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals removals) {
+    static final String FOLDER = ".rehydrated/";
+    private static final String DAYS = "spillwaydays";
+
+    /** Names the exact write, so that a copy never stands in for other bytes. */
+    private static CloudRef copyOf(CloudKey key, String etag) {
+        byte[] name = (key + "\n" + etag).getBytes(StandardCharsets.UTF_8);
+        RunningChecksum digest = RunningChecksum.of(Checksum.Algorithm.SHA256);
+        digest.update(name, 0, name.length);
+        return CloudRef.newest(new CloudKey(FOLDER + digest.hex()));
+    }
+
+    private Optional<AzureBlob> find(CloudRef copy) throws CloudException {
+        try {
+            return Optional.of(reads.find(copy));
+        } catch (CloudException.NotFound _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Empty unless a finished copy has the range. */
+    Optional<CloudContent> open(CloudRef ref, ReadRange range) throws CloudException {
+        String etag = ref.generation() instanceof Generation.Tagged tagged ? tagged.etag() : reads.find(ref).etag();
+        try {
+            return Optional.of(reads.open(copyOf(ref.key(), etag), range));
+        } catch (CloudException.NotFound | CloudException.Archived | CloudException.Corrupt _) {
+            return Optional.empty();
+        }
+    }
+
+    Readable readable(ExactRef ref) throws CloudException {
+        AzureBlob blob = reads.find(ref.ref());
+        if (!blob.isArchived()) {
+            return new Readable.Always();
+        }
+        return find(copyOf(ref.key(), blob.etag())).map(AzureRestores::state)
+                .orElseGet(() -> blob.properties().getArchiveStatus() == null
+                        ? new Readable.Archived()
+                        : new Readable.Soon());
+    }
+
+    /** A copy that has failed or ended counts as none. */
+    private static Readable state(AzureBlob copy) {
+        BlobProperties properties = copy.properties();
+        if (properties.getArchiveStatus() != null || properties.getCopyStatus() == CopyStatusType.PENDING) {
+            return new Readable.Soon();
+        }
+        // A day more, since it is not documented which of these times the end of a rehydration sets.
+        Instant end = Stream
+                .of(properties.getLastModified(), properties.getAccessTierChangeTime(),
+                        properties.getCopyCompletionTime())
+                .filter(Objects::nonNull).map(OffsetDateTime::toInstant).max(Comparator.naturalOrder()).orElseThrow()
+                .plus(Duration.ofDays(1 + copy.metadata(DAYS).filter(days -> days.matches("[0-9]{1,10}"))
+                        .map(Long::parseLong).orElse(0L)));
+        return isUsable(copy) && end.isAfter(copy.seen()) ? new Readable.Until(end) : new Readable.Archived();
+    }
+
+    private static boolean isUsable(AzureBlob copy) {
+        return !copy.isArchived() && Objects.requireNonNullElse(copy.properties().getCopyStatus(),
+                CopyStatusType.SUCCESS) == CopyStatusType.SUCCESS;
+    }
+
+    void restore(ExactRef ref, int days, Speed speed) throws CloudException {
+        AzureBlob blob = reads.find(ref.ref());
+        if (!blob.isArchived()) {
+            return;
+        }
+        String doing = container.doing("rehydrating", ref.key());
+        CloudRef name = copyOf(ref.key(), blob.etag());
+        BlobClient client = container.blob(name.key());
+        RehydratePriority priority = speed == Speed.EXPEDITED ? RehydratePriority.HIGH : RehydratePriority.STANDARD;
+        Optional<AzureBlob> copy = find(name);
+        if (copy.isPresent() && state(copy.get()) instanceof Readable.Soon) {
+            if (speed == Speed.EXPEDITED) {
+                var _ = AzureExceptions.call(doing, Effect.NONE,
+                        () -> client.setAccessTierWithResponse(AccessTier.HOT, priority, null, null, Context.NONE));
+            }
+        } else if (copy.isPresent() && isUsable(copy.get())) {
+            var _ = AzureExceptions.call(doing, Effect.NONE, () -> client
+                    .setMetadataWithResponse(Map.of(DAYS, Integer.toString(days)), null, null, Context.NONE));
+            removals.deleteReplaced(reads.find(name));
+        } else if (blob.properties().getArchiveStatus() == null) {
+            if (copy.isPresent()) {
+                removals.delete(copy.get());
+            }
+            try {
+                AzureExceptions.call(doing, Effect.NONE, () -> container.send(HttpMethod.PUT, client.getBlobUrl(),
+                        Map.of("x-ms-copy-source", blob.client().getBlobUrl(), "x-ms-source-if-match",
+                                AzureContainer.quoted(blob.etag()),
+                                "If-None-Match", "*", "x-ms-access-tier", AzureTier.HOT.toString(),
+                                "x-ms-rehydrate-priority", priority.toString(),
+                                "x-ms-meta-" + DAYS, Integer.toString(days), "Content-Length", "0"),
+                        Context.NONE)).close();
+            } catch (CloudException.PreconditionFailed | CloudException.Refused e) {
+                // Another node, or an attempt whose answer was lost, may have begun it.
+                var _ = find(name).orElseThrow(() -> e);
+            }
+        }
+    }
+
+    /** Deletes the copy of a blob that is deleted. */
+    void discard(ExactRef ref) throws CloudException {
+        Optional<AzureBlob> copy = ref.generation() instanceof Generation.Tagged(String etag)
+                ? find(copyOf(ref.key(), etag))
+                : Optional.empty();
+        if (copy.isPresent() && !copy.get().isLocked()) {
+            removals.delete(copy.get());
+        }
+    }
+
+    void expire() throws CloudException {
+        Optional<ListCursor> at = Optional.of(ListCursor.START);
+        while (at.isPresent()) {
+            Listing page = reads.listings().list(FOLDER, at.get(), CloudRemover.MAX_DELETES);
+            for (Optional<CloudException> failure : AzureRemovals.each(page.items(), this::expire)) {
+                // A copy that has just been extended has another entity tag.
+                if (failure.isPresent() && !(failure.get() instanceof CloudException.PreconditionFailed)) {
+                    throw failure.get();
+                }
+            }
+            at = page.next();
+        }
+    }
+
+    private void expire(Listing.Item item) throws CloudException {
+        Optional<AzureBlob> copy = find(CloudRef.newest(item.key()));
+        if (copy.isPresent() && state(copy.get()) instanceof Readable.Archived && !copy.get().isLocked()) {
+            removals.deleteReplaced(copy.get());
+            removals.delete(copy.get());
+        }
+    }
+}
