@@ -70,7 +70,7 @@ public final class RestoreSource implements AutoCloseable {
         } catch (CloudException | IllegalArgumentException e) {
             throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
         }
-        request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.put(TargetOptions.CLASS, shown));
+        request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.putIfAbsent(TargetOptions.CLASS, shown));
         settings.put(TargetRequest.COMPRESSION, request.compression());
         settings.putAll(request.packs());
         CloudStore store = TargetProviders.open(provider, settings, request.credentials());
@@ -226,6 +226,10 @@ public final class RestoreSource implements AutoCloseable {
                 TargetRequest.ACCOUNTS, TargetOptions.PROXY, TargetOptions.CA)
                 .filter(key -> former.containsKey(key) && request.setting(key).isEmpty())
                 .forEach(key -> all.put(key, former.get(key)));
+        if (request.setting(TargetOptions.CLASS).isEmpty()) {
+            all.computeIfPresent(TargetOptions.STORED_CLASS, former::getOrDefault);
+        }
+        all.computeIfAbsent(TargetOptions.REGION, former::get);
         return all;
     }
 

@@ -73,6 +73,22 @@ final class TargetDiscoveryTest {
     }
 
     @Test
+    void aRestoreGoesOnUploadingIntoTheFormerClassUnlessOneIsGiven() {
+        Map<String, String> former = Map.of("class", "GLACIER", "stored-class", "GLACIER");
+
+        assertThat(restored(Map.of(), former, FormatLevel.V24)).containsAllEntriesOf(former);
+        assertThat(restored(Map.of("class", "STANDARD"), former, FormatLevel.V24)).containsEntry("stored-class", "STANDARD");
+    }
+
+    @Test
+    void aRestoreKeepsARegionThatTheServiceDoesNotTell() {
+        Map<String, String> former = Map.of("region", "eastus");
+
+        assertThat(RestoreSource.restored(new TargetRequest("cold", "azure", Map.of(), Map.of()), Map.of(), former, FormatLevel.V25)).isEqualTo(former);
+        assertThat(restored(Map.of(), former, FormatLevel.V25)).containsEntry("region", "us-east-1");
+    }
+
+    @Test
     void aRestoreUnderANewNameTakesTheDefaultProxyOfItsLevel() {
         assertThat(restored(Map.of(), Map.of(), FormatLevel.BASE)).isEqualTo(OF_FORMAT_23);
         assertThat(restored(Map.of(), Map.of(), FormatLevel.V24)).containsEntry("proxy", "environment");

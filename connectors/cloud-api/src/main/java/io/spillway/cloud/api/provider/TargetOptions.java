@@ -18,6 +18,8 @@ public record TargetOptions(String type, Map<String, String> settings, TargetCre
     public static final String ENDPOINT = "endpoint";
     public static final String REGION = "region";
     public static final String CLASS = "class";
+    /** Not an option: the class of uploads, where a provider derives it from {@link #CLASS} and stores it. */
+    public static final String STORED_CLASS = "stored-class";
     public static final String LAYOUT = "layout";
     public static final String READ_ONLY = "read-only";
     public static final String PROXY = "proxy";
