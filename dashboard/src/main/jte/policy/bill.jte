@@ -42,6 +42,19 @@
 </table>
 @if(bill.rules().size() > 1)<p><small>An object counts once for each rule that acts on it within the year.</small></p>@endif
 @endif
+@if(!bill.comparison().isEmpty())
+<details><summary>Compare providers</summary>
+<table>
+<thead><tr><th scope="col">Target</th><th scope="col">Cheapest class</th><th scope="col" class="n">First year, ${bill.currency()}</th></tr></thead>
+<tbody>
+@for(var offer : bill.comparison())
+<tr><td>${offer.target()}</td><td title="${offer.prices()}">${offer.place()}<br><small>reads ${offer.reads()}</small></td><td class="n">${Words.cents(offer.firstYear(), true)}</td></tr>
+@endfor
+</tbody>
+</table>
+<p><small>The whole policy with one target elsewhere, without upkeep.</small></p>
+</details>
+@endif
 @if(!bill.warnings().isEmpty())
 <h3>${Words.count(bill.warnings().size(), "warning")}</h3>
 <ul>

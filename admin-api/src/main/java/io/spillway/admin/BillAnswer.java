@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * {@code from} is the beginning of the first month. {@code prices} name the sources of the prices with their days.
  * {@code room} is null where the bill is not of all that is in force. {@code unread} is null unless objects are missing in
  * the bill; the total is not {@code complete} then. {@code finishes} is when all that is due now has moved. {@code upkeep} has the audits,
- * backups and compaction, which are part of the total.
+ * backups and compaction, which are part of the total. {@code comparison} prices a simulated policy at each provider.
  */
 @Serdeable
 @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -21,7 +21,23 @@ public record BillAnswer(@Nullable String simulation, String state, @Nullable St
         long bytes,
         Instant from, String currency, List<String> prices, Line total, List<Line> rules, List<Week> weeks,
         List<Standing> targets, @Nullable Room room, List<String> warnings, @Nullable Unread unread,
-        @Nullable Instant finishes, List<Line> upkeep, List<Caveat> caveats) {
+        @Nullable Instant finishes, List<Line> upkeep, List<Caveat> caveats, List<Offer> comparison) {
+    public BillAnswer {
+        // Earlier releases send none.
+        comparison = comparison == null ? List.of() : comparison;
+    }
+
+    /**
+     * What the whole policy would cost without upkeep, if {@code target} were at {@code place}. Reads there wait for up to
+     * {@code restoreHours}. {@code prices} names their source and day.
+     */
+    @Serdeable
+    public record Offer(String target, String place, double oneOff, double firstYear, int restoreHours, String prices) {
+        public String reads() {
+            return restoreHours == 0 ? "at once" : "within " + restoreHours + " h";
+        }
+    }
+
 
     /** Objects that rules move, or delete. One that moves and is deleted later counts in both. */
     public record Volume(long objects, long bytes) {}

@@ -43,7 +43,7 @@ public record Forecast(BillAnswer bill, Places places) {
         Line nothing = new Line(null, null, null, null, null, 0, 0, 0, null, 0, List.of(), 0, true, null, null, null,
                 null);
         return new Forecast(new BillAnswer(null, "failed", why, 0, 0, 0, Instant.now(), "USD", List.of(), nothing,
-                List.of(), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of()), places);
+                List.of(), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(), List.of()), places);
     }
 
     public boolean isRunning() {

@@ -25,8 +25,7 @@ class ForecastTest {
         Line total = new Line(null, null, null, null, null, 9, 9, 9, null, 1.5, months, 241.5, true, null, null, null,
                 null);
         return new Forecast(new BillAnswer("id", "done", null, 9, 9, 9, NOW, "USD", List.of("list, 2026-10-15"), total,
-                List.of(), List.of(weeks), List.of(new Standing("cold", "aws:x:Y", 9, 4.0)), room, List.of(), null,
-                null, List.of(), List.of()),
+                List.of(), List.of(weeks), List.of(new Standing("cold", "aws:x:Y", 9, 4.0)), room, List.of(), null, null, List.of(), List.of(), List.of()),
                 new Places(List.of("cold")));
     }
 
@@ -95,7 +94,7 @@ class ForecastTest {
         Line rule = new Line("p", "old logs", "expire", "", null, 7, GIB, 0, null, 0, Collections.nCopies(12, 0.0), 0,
                 true, null, null, null, null);
         Forecast forecast = new Forecast(new BillAnswer("id", "done", null, 9, 9, 9, NOW, "USD", List.of(), rule,
-                List.of(rule), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of()),
+                List.of(rule), List.of(), List.of(), null, List.of(), null, null, List.of(), List.of(), List.of()),
                 new Places(List.of()));
 
         assertThat(HostileNamesTest.page(out -> JtebillGenerated.render(out, null, HostileNamesTest.VISIT, forecast)))

@@ -49,7 +49,7 @@ public final class BillAnswers {
         List<Tariff> tariffs = Stream.concat(terms.targets().values().stream(), terms.here().stream()).toList();
         return new BillAnswer(stage.id(), stage.state(), stage.problem(), stage.looked(), bill.objects(), bill.bytes(),
                 terms.from(),
-                tariffs.stream().map(tariff -> tariff.book().currency()).findFirst().orElse("USD"),
+                terms.currency(),
                 tariffs.stream().map(Tariff::book).filter(book -> !book.date().isEmpty())
                         .map(book -> book.source() + ", " + book.date()).distinct().sorted().toList(),
                 line(Optional.empty(), bill.total(), bill.unread().isEmpty()),
@@ -61,7 +61,15 @@ public final class BillAnswers {
                 room,
                 Stream.of(bill.protection(), terms.warnings(), bill.warnings()).flatMap(List::stream).toList(),
                 bill.unread().isEmpty() ? null : new BillAnswer.Unread(unreadRows, bill.unread()), finish(bill),
-                bill.prognosis().upkeep().stream().map(BillAnswers::line).toList(), caveats(bill));
+                bill.prognosis().upkeep().stream().map(BillAnswers::line).toList(), caveats(bill),
+                bill.prognosis().offers().stream().map(BillAnswers::offer).toList());
+    }
+
+    private static BillAnswer.Offer offer(Prognosis.Offer offer) {
+        Tariff prices = offer.prices();
+        return new BillAnswer.Offer(offer.target(), prices.place().toString(), round(offer.sum().once().amount()),
+                round(offer.sum().firstYear().amount()), prices.restores().stream().findFirst().map(Tariff.Restore::hours).orElse(0),
+                prices.book().source() + ", " + prices.book().date());
     }
 
     static @Nullable Instant finish(Bill bill) {

@@ -117,14 +117,15 @@ final class BillOptions {
     }
 
     private BillAnswer here(PolicyFile file, Path list, PrintWriter err) throws Exception {
-        Terms terms = new BillRequest(targets, staying, readRate, growth == 0
+        var request = new BillRequest(targets, staying, readRate, growth == 0
                 ? new Growth.None()
                 : new Growth.Monthly(growth), until,
                 prices.isPresent()
                         ? Optional.of(PricesCommand.text(prices.get()))
                         : Optional.empty(),
-                speed.map(DataSize::bytes).orElse(0L))
-                .terms(Instant.now(), PriceBooks.ours(), Map.of(), Map.of(), BillRequest.USUAL);
+                speed.map(DataSize::bytes).orElse(0L));
+        PriceBooks books = PriceBooks.ours();
+        Terms terms = request.terms(Instant.now(), books, Map.of(), Map.of(), BillRequest.USUAL).comparing(request.market(books));
         Policy policy = switch (new PolicyChecker().check(file.text(), targets.keySet(),
                 Worth.of(terms.targets(), terms.here(), terms.layout()))) {
             case CheckResult.Accepted(Policy accepted) -> accepted;

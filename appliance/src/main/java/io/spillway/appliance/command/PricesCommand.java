@@ -167,6 +167,8 @@ final class PricesCommand extends ConsoleCommand {
                     "a GB");
             table.add("restore, " + restore.speed(), price(restore.requests()), "1,000");
         });
+        tariff.restores().stream().map(Tariff.Restore::copy).filter(copy -> copy.amount() > 0).distinct()
+                .forEach(copy -> table.add("restored copy", price(copy), "a GB and month"));
         if (!tariff.watched().unread().isEmpty()) {
             table.add("watching", price(tariff.watched().fee()), "1,000 a month");
             tariff.watched().unread().forEach(unread -> table.add("storage, unread for " + unread.days() + " days",

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.BillAnswer;
+import io.spillway.policy.price.Place;
+import io.spillway.policy.price.PriceBooks;
+import io.spillway.policy.price.Tariff;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,13 +73,46 @@ class BillCommandsTest {
         assertThat(run.out()).contains("\"complete\":true", "\"warnings\":[");
     }
 
+    /** Deleted after 20 days, so each place's own minimum duration decides. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"cold|+20d", "[cold, near]|+300d"})
+    void eachComparedPlaceCostsWhatItsOwnBillSays(String tier, String until) throws Exception {
+        Files.writeString(policy, POLICY.replace("tier: cold", "tier: " + tier));
+        Files.writeString(inventory, "key,size,modified\nfilm,900GB,2020-01-01T00:00:00Z\n");
+
+        List<BillAnswer.Offer> offers = billAt("aws:us-east-1:GLACIER_IR", until).comparison().stream()
+                .filter(offer -> offer.target().equals("cold")).toList();
+
+        assertThat(offers).extracting(offer -> offer.place().replaceFirst(":.*", offer.restoreHours() > 0 ? " archive" : ""))
+                .containsExactlyInAnyOrder("aws", "aws archive", "azure", "azure archive", "b2");
+        assertThat(offers).extracting(BillAnswer.Offer::firstYear).isSorted();
+        for (BillAnswer.Offer offer : offers) {
+            assertThat(offer.firstYear()).as(offer.place()).isCloseTo(billAt(offer.place(), until).rules().getFirst().firstYear(), Offset.offset(0.01));
+        }
+    }
+
+    private BillAnswer billAt(String place, String until) throws Exception {
+        return AdminClient.read(CommandRun.of("policy", "simulate", policy, "--inventory", inventory, "--target", "cold=" + place,
+                "--target", "near=b2:us-west:standard", "--until", until, "--read-rate", "1%", "--json").out(), BillAnswer.class);
+    }
+
+    /** 100 GiB in 1,000 packs, which leave Azure for free. */
+    @ParameterizedTest
+    @CsvSource({"bulk, 2, 0.505", "expedited, 10, 5.005"})
+    void aRehydrationPaysForAWeekOfItsHotCopy(String speed, double retrieval, double requests) {
+        Tariff archive = PriceBooks.ours().find(new Place("azure", "eastus", "archive")).orElseThrow();
+
+        assertThat(archive.recalling(1000, 1000, 100L << 30, speed).cost().amount())
+                .isCloseTo(retrieval + requests + 0.0004 + 2.08 * 7 / 30, Offset.offset(1e-9));
+    }
+
     @Test
     void theBillForPeople() {
         CommandRun run = simulate("--staying", "20", "--speed", "1MB");
 
         assertThat(run.out().replaceAll("\n +", " ")).contains("Of 5,001 objects", "old",
                 "tier to cold (aws:us-east-1:STANDARD_IA)",
-                "moving pays after a month", "by month: ", "What is due now has moved by", "the given",
+                "moving pays after a month", "by month: ", "azure:eastus:Archive", "within 15 h", "What is due now has moved by", "the given",
                 "AWS price list for S3, 2026-10-15");
         assertThat(run.out().lines()).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(80));
     }
@@ -87,7 +123,7 @@ class BillCommandsTest {
 
         String page = simulate("--html").out();
 
-        assertThat(page).startsWith("<!doctype html>").contains("&lt;script&gt;alert(1)&lt;/script&gt;")
+        assertThat(page).startsWith("<!doctype html>").contains("&lt;script&gt;alert(1)&lt;/script&gt;", "azure:eastus:Archive")
                 .doesNotContain("<script", "http://", "https://", "src=");
     }
 

@@ -39,8 +39,28 @@ public record BillReport(BillAnswer bill) {
                     pays(line), does(line)));
             text.append(rules).append('\n').append(Paragraph.of("by month: ", months())).append('\n');
         }
+        if (!bill.comparison().isEmpty()) {
+            TextTable offers = new TextTable("TARGET", "PLACE", "ONCE", "FIRST YEAR", "READS");
+            bill.comparison().forEach(offer -> offers.add(row(offer).toArray()));
+            text.append(Paragraph.of(compared())).append(offers).append('\n');
+        }
         bill.warnings().forEach(warning -> text.append(Paragraph.of("- ", warning)));
         return text.append(bill.warnings().isEmpty() ? "" : "\n").append(Paragraph.of(source())).toString();
+    }
+
+    private String compared() {
+        return "The same policy in each provider's cheapest classes, in " + bill.currency() + ", without upkeep ("
+                + bill.comparison().stream().map(BillAnswer.Offer::prices).distinct().sorted().collect(Collectors.joining("; ")) + "):";
+    }
+
+    private static List<String> row(BillAnswer.Offer offer) {
+        return List.of(offer.target(), offer.place(), Money.of(offer.oneOff()).cents(), Money.of(offer.firstYear()).cents(), offer.reads());
+    }
+
+    private String comparisonHtml() {
+        return bill.comparison().isEmpty() ? "" : "<h2>By provider</h2>\n<p>" + escaped(compared())
+                + "</p>\n<table><tr><th>Target<th class=n>Place<th class=n>Once<th class=n>First year<th>Reads</tr>\n"
+                + bill.comparison().stream().map(offer -> cells(row(offer))).collect(Collectors.joining("\n")) + "</table>";
     }
 
     /** The rules and the upkeep, and their sum if there are several. */
@@ -207,6 +227,7 @@ public record BillReport(BillAnswer bill) {
                 <table><tr><th>Rule<th class=n>Objects<th class=n>Bytes<th class=n>Once<th class=n>First year<th class=n>Staying<th class=n>Pays<th>Does</tr>
                 %s
                 </table>
+                %s
                 <h2>By month, in %s</h2>
                 <table>
                 %s
@@ -216,7 +237,7 @@ public record BillReport(BillAnswer bill) {
                 </html>
                 """
                 .formatted(figures().stream().map(Figure::html).collect(Collectors.joining("\n")), rules,
-                        escaped(bill.currency()), bars, traps.isEmpty()
+                        comparisonHtml(), escaped(bill.currency()), bars, traps.isEmpty()
                                 ? ""
                                 : "<h2>What to know before</h2>\n<ul>\n" + traps + "\n</ul>",
                         escaped(source()));

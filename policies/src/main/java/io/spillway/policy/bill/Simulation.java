@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.spillway.policy.Policy;
@@ -72,7 +73,7 @@ public final class Simulation {
         this.outlooks = new Outlooks(policy);
         this.lines = new Lines(policy, terms, months);
         this.cohorts = new Cohorts(policy, terms.conditions(), new Ticks(policy, terms.from(), terms.end()),
-                lines.thresholds());
+                LongStream.concat(lines.thresholds(), Comparison.thresholds(terms)));
     }
 
     /** Counts one object. */
@@ -185,7 +186,8 @@ public final class Simulation {
     }
 
     private Bill bill() {
-        Replay.Result result = new Replay(policy, terms.conditions(), cohorts, terms::destination, lines).play();
+        var comparison = new Comparison(policy, terms, months, lines);
+        Replay.Result result = new Replay(policy, terms.conditions(), cohorts, terms::destination, comparison).play();
         List<RuleBill> rules = new ArrayList<>();
         List<Week> weeks = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
@@ -219,7 +221,7 @@ public final class Simulation {
                 new ProtectionCost(policy, terms).notes(copying, alreadyCopied),
                 new Prognosis(result.finish(), lines.soon(),
                         new Caveats(policy, terms, result, lines.acting(), versioningKnown).found(),
-                        new UpkeepCost(terms, months, result.traffic(), lines.acting()).bills(),
+                        new UpkeepCost(terms, months, result.traffic(), lines.acting()).bills(), comparison.offers(),
                         Optional.of(result.traffic())));
     }
 

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import io.spillway.policy.forecast.Conditions;
 import io.spillway.policy.forecast.Destination;
 import io.spillway.policy.price.Money;
+import io.spillway.policy.price.PairPrices;
 import io.spillway.policy.price.Tariff;
 
 /**
@@ -27,16 +28,17 @@ import io.spillway.policy.price.Tariff;
  * @param layout of the objects in targets
  * @param bytesPerSecond that moves may take; 0 where nobody said
  * @param warnings about the prices
+ * @param market the places to compare the targets with
  */
 public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Stored> already, Optional<Tariff> here,
         Map<String, List<Tariff>> alternatives, double readShare, Growth growth, Optional<Instant> until,
-        RemoteLayout layout, double bytesPerSecond, List<String> warnings, Conditions conditions) {
+        RemoteLayout layout, double bytesPerSecond, List<String> warnings, Conditions conditions, List<Tariff> market) {
 
     public Terms(Instant from, Map<String, Tariff> targets, Map<String, Stored> already, Optional<Tariff> here,
             Map<String, List<Tariff>> alternatives, double readShare, Growth growth, Optional<Instant> until,
             RemoteLayout layout, double bytesPerSecond) {
         this(from, targets, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond, List.of(),
-                Conditions.IDEAL);
+                Conditions.IDEAL, List.of());
     }
 
     public Terms {
@@ -69,8 +71,7 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
                 }
             }
         });
-        return new Terms(from, kept, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond, all,
-                conditions);
+        return new Terms(from, kept, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond, all, conditions, market);
     }
 
     /** Terms without any price, limit or upkeep. */
@@ -81,7 +82,26 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
 
     public Terms under(Conditions other) {
         return new Terms(from, targets, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond,
-                warnings, other);
+                warnings, other, market);
+    }
+
+    /** The currency of the bill. */
+    public String currency() {
+        return Stream.concat(targets.values().stream(), here.stream()).map(tariff -> tariff.book().currency()).findFirst().orElse("USD");
+    }
+
+    /** Adds a comparison with those of the places that have the bill's currency. */
+    public Terms comparing(List<Tariff> places) {
+        return new Terms(from, targets, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond,
+                warnings, conditions, places.stream().filter(place -> place.book().currency().equals(currency())).toList());
+    }
+
+    /** The terms if one target were at another place, also as a mirror. */
+    Terms with(String target, Tariff prices) {
+        Map<String, Tariff> single = new TreeMap<>(targets);
+        single.keySet().removeIf(name -> Destination.members(name).size() > 1);
+        single.put(target, prices);
+        return new Terms(from, PairPrices.with(single), already, here, alternatives, readShare, growth, until, layout, bytesPerSecond);
     }
 
     public Destination destination(String target) {

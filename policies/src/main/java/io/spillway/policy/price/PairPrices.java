@@ -57,7 +57,7 @@ public final class PairPrices {
                 first.put().plus(second.put()), first.part().plus(second.part()), first.get().plus(second.get()),
                 read.retrieval().times(unit),
                 read.restores().stream().map(restore -> new Tariff.Restore(restore.speed(), restore.hours(),
-                        restore.retrieval().times(unit), restore.requests())).toList(),
+                        restore.retrieval().times(unit), restore.requests(), restore.copy().times(unit))).toList(),
                 new Least(Math.max(first.least().size(), second.least().size()),
                         Math.max(first.least().days(), second.least().days())),
                 overhead(), Watched.NOT,

@@ -3,6 +3,7 @@ package io.spillway.policy.price;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +20,8 @@ import io.spillway.policy.yaml.Problem;
 /** All prices that are known: those that come with Spillway, and over them those of somebody's own contracts. */
 public final class PriceBooks {
     private static final List<String> OURS = List.of("aws.yaml", "b2.yaml");
+    /** Where a connector has its own book. */
+    private static final String OF_CONNECTOR = "META-INF/spillway/prices.yaml";
 
     /** By place in small letters, so that nobody has to know how a provider writes its names. */
     private final Map<String, Tariff> tariffs;
@@ -33,7 +36,7 @@ public final class PriceBooks {
     /** The books that come with Spillway. */
     public static PriceBooks ours() {
         PriceBooks books = new PriceBooks(Map.of(), List.of());
-        for (String name : OURS) {
+        for (URL name : Stream.concat(OURS.stream().map(PriceBooks.class::getResource), PriceBooks.class.getClassLoader().resources(OF_CONNECTOR)).toList()) {
             books = switch (books.with(text(name))) {
                 case Read.Accepted(PriceBooks more, _) -> more;
                 case Read.Rejected(List<Problem> problems) -> throw new IllegalStateException(name + ": " + problems);
@@ -42,11 +45,8 @@ public final class PriceBooks {
         return new PriceBooks(books.tariffs, List.of());
     }
 
-    private static String text(String name) {
-        try (InputStream file = PriceBooks.class.getResourceAsStream(name)) {
-            if (file == null) {
-                throw new IllegalStateException("this build has no prices " + name);
-            }
+    private static String text(URL book) {
+        try (InputStream file = book.openStream()) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -45,8 +45,16 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      * @param hours it takes at most
      * @param retrieval of its bytes
      * @param requests a thousand of them
+     * @param copy storage of the readable copy, for a month
      */
-    public record Restore(String speed, int hours, Money retrieval, Money requests) {}
+    public record Restore(String speed, int hours, Money retrieval, Money requests, Money copy) {
+        /** As long as the engine keeps the copy for a recall or move. */
+        private static final double COPY_MONTHS = 7.0 / 30;
+
+        Money perGigabyte() {
+            return retrieval.plus(copy.times(COPY_MONTHS));
+        }
+    }
 
     public record Least(long size, int days) {}
 
@@ -111,7 +119,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
                 unpriced(retrieval),
                 restores.stream()
                         .map(one -> new Restore(one.speed(), one.hours(), unpriced(one.retrieval()),
-                                unpriced(one.requests())))
+                                unpriced(one.requests()), unpriced(one.copy())))
                         .toList(),
                 least, new Overhead(overhead.own(), overhead.index(), unpriced(overhead.indexPrice())),
                 new Watched(watched.from(), unpriced(watched.fee()),
@@ -193,7 +201,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     /** What it costs to read objects without sending them out of the provider's region. */
     public Money fetching(double objects, double bytes) {
         Money request = restores.isEmpty() ? get : get.plus(restores.getFirst().requests());
-        Money gigabyte = restores.isEmpty() ? retrieval : retrieval.plus(restores.getFirst().retrieval());
+        Money gigabyte = restores.isEmpty() ? retrieval : retrieval.plus(restores.getFirst().perGigabyte());
         return request.times(objects / THOUSAND).plus(gigabyte.times(gigabytes(bytes)));
     }
 
@@ -220,7 +228,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
         Restore restore = restores.stream().filter(one -> one.speed().equals(speed)).findFirst()
                 .orElse(restores.getLast());
         return new Recall(cost.plus(restore.requests().times(remoteObjects / THOUSAND))
-                .plus(restore.retrieval().times(gigabytes)), restore.hours(), early(bytes));
+                .plus(restore.perGigabyte().times(gigabytes)), restore.hours(), early(bytes));
     }
 
     /** At most what is still paid for bytes that leave before the least time. */

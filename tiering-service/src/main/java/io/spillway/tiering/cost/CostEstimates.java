@@ -89,7 +89,7 @@ public final class CostEstimates implements AutoCloseable {
                 Worth.of(terms.targets(), terms.here(), terms
                         .layout()))) {
             case CheckResult.Accepted(var policy) -> {
-                Terms own = terms.inOneCurrency(targetsOf(Stream.of(policy)));
+                Terms own = terms.inOneCurrency(targetsOf(Stream.of(policy))).comparing(request.market(prices.books()));
                 yield begin(reads, List.of(PolicyBill.of(candidates, policies.unregistered(policy), own)),
                         policy.name(),
                         own);

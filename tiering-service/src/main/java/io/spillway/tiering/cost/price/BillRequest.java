@@ -106,7 +106,12 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
                 readShare, growth, until, layout,
                 bytesPerSecond,
                 warnings(books, all, Stream.concat(tariffs.values().stream(), place.stream()).toList()),
-                new Conditions(Optional.empty(), Map.of(), _ -> link(), Optional.of(USUAL_UPKEEP)));
+                new Conditions(Optional.empty(), Map.of(), _ -> link(), Optional.of(USUAL_UPKEEP)), List.of());
+    }
+
+    /** The places that providers offer, at this request's prices. */
+    public List<Tariff> market(PriceBooks books) throws TierException {
+        return (prices.isPresent() ? with(books, prices.get()) : books).all().stream().filter(tariff -> !tariff.place().provider().equals("own")).toList();
     }
 
     private Conditions.Link link() {

@@ -56,7 +56,7 @@ public final class PriceCatalog implements TargetPrices {
      *
      * @throws TierException if the contract is not in order
      */
-    private synchronized PriceBooks books() throws TierException {
+    public synchronized PriceBooks books() throws TierException {
         if (books == null) {
             books = contract.isPresent()
                     ? BillRequest.with(PriceBooks.ours(), contract.get())

@@ -1,0 +1,70 @@
+package io.spillway.policy.bill;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+
+import io.spillway.policy.Policy;
+import io.spillway.policy.Rule;
+import io.spillway.policy.Rule.Action;
+import io.spillway.policy.bill.Prognosis.Offer;
+import io.spillway.policy.forecast.Cohort;
+import io.spillway.policy.forecast.Destination;
+import io.spillway.policy.forecast.Replay;
+import io.spillway.policy.price.Tariff;
+
+/** Books one replay to the bill's lines, and again for each target at each other place, with that place's minimums. */
+final class Comparison implements Replay.Observer {
+    /** Each target adds about 25 bookings to every move. */
+    private static final int MOST_TARGETS = 4;
+
+    private final Lines own;
+    private final List<Variant> variants = new ArrayList<>();
+
+    private record Variant(String target, Tariff prices, Lines lines) {}
+
+    Comparison(Policy policy, Terms terms, Months months, Lines own) {
+        this.own = own;
+        for (String target : policy.targets().distinct().limit(MOST_TARGETS).toList()) {
+            // Protection refuses archive classes.
+            boolean protects = policy.protect().target().filter(name -> Destination.members(name).contains(target)).isPresent();
+            terms.market().stream().filter(prices -> !protects || prices.restores().isEmpty())
+                    .forEach(prices -> variants.add(new Variant(target, prices, new Lines(policy, terms.with(target, prices), months))));
+        }
+    }
+
+    /** The sizes from which another place prices an object in another way. */
+    static LongStream thresholds(Terms terms) {
+        return terms.market().stream().mapToLong(Tariff::smallBelow);
+    }
+
+    @Override
+    public Replay.Stay arrived(Cohort cohort, Replay.Move move) {
+        List<Replay.Stay> stays = new ArrayList<>(List.of(own.arrived(cohort, move)));
+        variants.forEach(variant -> stays.add(variant.lines.arrived(cohort, move)));
+        return (left, at) -> stays.forEach(stay -> stay.ends(left, at));
+    }
+
+    @Override
+    public void expired(Cohort cohort, Rule rule, String place, Instant at) {
+        own.expired(cohort, rule, place, at);
+    }
+
+    /** For each target that gets data, every provider's cheapest class with immediate reads, and its cheapest archive. */
+    List<Offer> offers() {
+        Map<List<Object>, Offer> cheapest = new LinkedHashMap<>();
+        variants.stream()
+                .filter(variant -> variant.lines.acting().stream().anyMatch(line -> line.action instanceof Action.Tier
+                        && Destination.members(line.target).contains(variant.target)))
+                .map(variant -> new Offer(variant.target, variant.prices, Bill.Sum.of(variant.lines.acting().stream().map(variant.lines::sum).toList())))
+                .filter(offer -> offer.sum().firstYear().complete())
+                .sorted(Comparator.comparing(Offer::target).thenComparingDouble(offer -> offer.sum().firstYear().amount()))
+                .forEach(offer -> cheapest.putIfAbsent(
+                        List.of(offer.target(), offer.prices().place().provider(), offer.prices().restores().isEmpty()), offer));
+        return List.copyOf(cheapest.values());
+    }
+}
