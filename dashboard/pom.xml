@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.spillway</groupId><artifactId>admin-api</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
     <dependency><groupId>gg.jte</groupId><artifactId>jte-runtime</artifactId></dependency>

@@ -1,9 +1,11 @@
+@import io.spillway.cloud.api.provider.TargetProvider
 @param String type
+!{var form = TargetProvider.installed(type).orElseThrow().form();}
 <input type="hidden" name="type" value="${type}">
-@if(type.equals("s3"))
-<label>Access key ID <input name="aws_access_key_id" required pattern=".*\S.*" autocomplete="off" spellcheck="false"></label>
-<label>Secret access key <input name="aws_secret_access_key" type="password" required autocomplete="new-password"></label>
-@elseif(type.equals("b2"))
-<label>Key ID <input name="applicationKeyId" required pattern=".*\S.*" autocomplete="off" spellcheck="false"></label>
-<label>Application key <input name="applicationKey" type="password" required autocomplete="new-password"></label>
-@endif
+@template.target.fields(fields = form.credentials())
+@if(!form.logins().isEmpty())<p class="muted">Fill in one of these:</p>@endif
+@for(var login : form.logins())
+<details open="${login.equals(form.logins().getFirst())}"><summary>${login.title()}</summary><div class="fields">
+@template.target.fields(fields = login.fields(), alternative = true)
+</div></details>
+@endfor

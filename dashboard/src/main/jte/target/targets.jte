@@ -9,7 +9,7 @@
 @if(targets.rows().isEmpty())
 <section class="empty">@template.part.icon(name = "cloud")
 <h2>No targets yet</h2>
-<p>A target is an S3 bucket, a Backblaze B2 bucket or a folder. Policies move cold objects there, and metadata is backed up there daily.</p>
+<p>A target is a bucket in a cloud, or a folder. Policies move cold objects there, and metadata is backed up there daily.</p>
 <a class="button main" href="/targets/new">Add target</a>
 </section>
 @else

@@ -38,7 +38,6 @@ public record BillAnswer(@Nullable String simulation, String state, @Nullable St
         }
     }
 
-
     /** Objects that rules move, or delete. One that moves and is deleted later counts in both. */
     public record Volume(long objects, long bytes) {}
 

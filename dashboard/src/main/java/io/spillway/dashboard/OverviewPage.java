@@ -73,7 +73,7 @@ public class OverviewPage {
             List<Step> steps = List.of(
                     new Step("Create a bucket", "S3 clients can create them too.", "/objects", !buckets.isEmpty()),
                     new Step("Import data", "From a file share or another S3 service.", "/transfers", !isEmpty()),
-                    new Step("Add a target", "AWS S3, Backblaze B2 or a folder.", "/targets/new",
+                    new Step("Add a target", "A bucket in a cloud, or a folder.", "/targets/new",
                             !status.targets().isEmpty()),
                     new Step("Choose a policy", "You see the bill before anything moves.", "/policies",
                             !policies.isEmpty()));

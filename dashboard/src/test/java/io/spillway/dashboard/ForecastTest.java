@@ -25,7 +25,8 @@ class ForecastTest {
         Line total = new Line(null, null, null, null, null, 9, 9, 9, null, 1.5, months, 241.5, true, null, null, null,
                 null);
         return new Forecast(new BillAnswer("id", "done", null, 9, 9, 9, NOW, "USD", List.of("list, 2026-10-15"), total,
-                List.of(), List.of(weeks), List.of(new Standing("cold", "aws:x:Y", 9, 4.0)), room, List.of(), null, null, List.of(), List.of(), List.of()),
+                List.of(), List.of(weeks), List.of(new Standing("cold", "aws:x:Y", 9, 4.0)), room, List.of(), null,
+                null, List.of(), List.of(), List.of()),
                 new Places(List.of("cold")));
     }
 

@@ -68,7 +68,8 @@ public final class BillAnswers {
     private static BillAnswer.Offer offer(Prognosis.Offer offer) {
         Tariff prices = offer.prices();
         return new BillAnswer.Offer(offer.target(), prices.place().toString(), round(offer.sum().once().amount()),
-                round(offer.sum().firstYear().amount()), prices.restores().stream().findFirst().map(Tariff.Restore::hours).orElse(0),
+                round(offer.sum().firstYear().amount()),
+                prices.restores().stream().findFirst().map(Tariff.Restore::hours).orElse(0),
                 prices.book().source() + ", " + prices.book().date());
     }
 

@@ -125,7 +125,8 @@ final class BillOptions {
                         : Optional.empty(),
                 speed.map(DataSize::bytes).orElse(0L));
         PriceBooks books = PriceBooks.ours();
-        Terms terms = request.terms(Instant.now(), books, Map.of(), Map.of(), BillRequest.USUAL).comparing(request.market(books));
+        Terms terms = request.terms(Instant.now(), books, Map.of(), Map.of(), BillRequest.USUAL)
+                .comparing(request.market(books));
         Policy policy = switch (new PolicyChecker().check(file.text(), targets.keySet(),
                 Worth.of(terms.targets(), terms.here(), terms.layout()))) {
             case CheckResult.Accepted(Policy accepted) -> accepted;

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cloud.api.machine.RentedMachines.RestoreOrder;
 import io.spillway.cluster.api.account.CredentialsException;
-import io.spillway.cluster.api.account.CredentialsFile;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.tiering.TierException;
 import picocli.CommandLine;
@@ -45,12 +45,13 @@ record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
         for (OptionSpec option : parsed.matchedOptionsSet()) {
             String name = option.longestName();
             if (!FILES.contains(name) && !PASSED.contains(name)) {
-                throw new RefusedException(name + " has no meaning on a launched instance; leave it out. Describe an"
-                        + " s3 or b2 target, with --credentials FILE");
+                throw new RefusedException(name + " has no meaning on a launched instance; leave it out. Describe a"
+                        + " cloud target, with --credentials FILE");
             }
             for (String value : option.stringValues()) {
                 if (FILES.contains(name) && !(name.equals("--ca") && value.equals("none"))) {
-                    files.add(new RestoreOrder.FileOption(name, read(name, Path.of(value))));
+                    files.add(new RestoreOrder.FileOption(name,
+                            read(name, Path.of(value), parsed.matchedOptionValue("--type", ""))));
                 } else {
                     arguments.add(option.arity().max() == 0 ? name : name + "=" + value);
                 }
@@ -59,10 +60,10 @@ record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
         return new RestoreOrder(arguments, files);
     }
 
-    private static String read(String option, Path file) throws RefusedException {
+    private static String read(String option, Path file, String type) throws RefusedException {
         try {
             if (option.equals("--credentials") && !Files.exists(file) && file.toString().contains("#")) {
-                return Base64.getEncoder().encodeToString(CredentialsFile.read(file).entrySet().stream()
+                return Base64.getEncoder().encodeToString(TargetOptions.credentials(type, file).entrySet().stream()
                         .map(Object::toString).collect(Collectors.joining("\n")).getBytes(UTF_8));
             }
             return Base64.getEncoder().encodeToString(Files.readAllBytes(file));

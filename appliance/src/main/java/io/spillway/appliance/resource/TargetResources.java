@@ -117,7 +117,9 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
         settings.replace(TargetRequest.ACCOUNTS, "none", ",");
         Map<String, Secret> credentials = new HashMap<>();
         try {
-            CredentialsFile.parse(wanted.getOrDefault("credentials", ""))
+            CredentialsFile.parse(wanted.getOrDefault("credentials", ""),
+                    TargetProvider.installed(SettingValues.required(wanted, "type"))
+                            .flatMap(TargetProvider::credentialSpellings))
                     .forEach((key, value) -> credentials.put(key, new Secret(value)));
         } catch (CredentialsException e) {
             throw new InvalidSetting("credentials", String.valueOf(e.getMessage()));

@@ -27,7 +27,7 @@ record Module(String root, Set<String> known) {
             module("notifications", "policy", "cluster.api", "cluster", "tier"),
             module("identity", "keys", "policy", "cluster.api", "cluster"),
             module("functions", "policy", "cluster.api"),
-            module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cluster.api"),
+            module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cloud.api", "cluster.api"),
             module("keys", "cluster.api", "cluster"),
             module("cli", "admin", "policy", "cloud.api", "cluster.api", "cluster"),
             module("statistics", "admin", "policy", "cluster.api", "functions", "gateway.s3", "replication", "tiering"),

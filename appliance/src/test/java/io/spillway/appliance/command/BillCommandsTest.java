@@ -83,17 +83,21 @@ class BillCommandsTest {
         List<BillAnswer.Offer> offers = billAt("aws:us-east-1:GLACIER_IR", until).comparison().stream()
                 .filter(offer -> offer.target().equals("cold")).toList();
 
-        assertThat(offers).extracting(offer -> offer.place().replaceFirst(":.*", offer.restoreHours() > 0 ? " archive" : ""))
+        assertThat(offers)
+                .extracting(offer -> offer.place().replaceFirst(":.*", offer.restoreHours() > 0 ? " archive" : ""))
                 .containsExactlyInAnyOrder("aws", "aws archive", "azure", "azure archive", "b2");
         assertThat(offers).extracting(BillAnswer.Offer::firstYear).isSorted();
         for (BillAnswer.Offer offer : offers) {
-            assertThat(offer.firstYear()).as(offer.place()).isCloseTo(billAt(offer.place(), until).rules().getFirst().firstYear(), Offset.offset(0.01));
+            assertThat(offer.firstYear()).as(offer.place())
+                    .isCloseTo(billAt(offer.place(), until).rules().getFirst().firstYear(), Offset.offset(0.01));
         }
     }
 
     private BillAnswer billAt(String place, String until) throws Exception {
-        return AdminClient.read(CommandRun.of("policy", "simulate", policy, "--inventory", inventory, "--target", "cold=" + place,
-                "--target", "near=b2:us-west:standard", "--until", until, "--read-rate", "1%", "--json").out(), BillAnswer.class);
+        return AdminClient.read(
+                CommandRun.of("policy", "simulate", policy, "--inventory", inventory, "--target", "cold=" + place,
+                        "--target", "near=b2:us-west:standard", "--until", until, "--read-rate", "1%", "--json").out(),
+                BillAnswer.class);
     }
 
     /** 100 GiB in 1,000 packs, which leave Azure for free. */
@@ -112,7 +116,8 @@ class BillCommandsTest {
 
         assertThat(run.out().replaceAll("\n +", " ")).contains("Of 5,001 objects", "old",
                 "tier to cold (aws:us-east-1:STANDARD_IA)",
-                "moving pays after a month", "by month: ", "azure:eastus:Archive", "within 15 h", "What is due now has moved by", "the given",
+                "moving pays after a month", "by month: ", "azure:eastus:Archive", "within 15 h",
+                "What is due now has moved by", "the given",
                 "AWS price list for S3, 2026-10-15");
         assertThat(run.out().lines()).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(80));
     }
@@ -123,7 +128,8 @@ class BillCommandsTest {
 
         String page = simulate("--html").out();
 
-        assertThat(page).startsWith("<!doctype html>").contains("&lt;script&gt;alert(1)&lt;/script&gt;", "azure:eastus:Archive")
+        assertThat(page).startsWith("<!doctype html>")
+                .contains("&lt;script&gt;alert(1)&lt;/script&gt;", "azure:eastus:Archive")
                 .doesNotContain("<script", "http://", "https://", "src=");
     }
 

@@ -50,17 +50,23 @@ public record BillReport(BillAnswer bill) {
 
     private String compared() {
         return "The same policy in each provider's cheapest classes, in " + bill.currency() + ", without upkeep ("
-                + bill.comparison().stream().map(BillAnswer.Offer::prices).distinct().sorted().collect(Collectors.joining("; ")) + "):";
+                + bill.comparison().stream().map(BillAnswer.Offer::prices).distinct().sorted()
+                        .collect(Collectors.joining("; "))
+                + "):";
     }
 
     private static List<String> row(BillAnswer.Offer offer) {
-        return List.of(offer.target(), offer.place(), Money.of(offer.oneOff()).cents(), Money.of(offer.firstYear()).cents(), offer.reads());
+        return List.of(offer.target(), offer.place(), Money.of(offer.oneOff()).cents(),
+                Money.of(offer.firstYear()).cents(), offer.reads());
     }
 
     private String comparisonHtml() {
-        return bill.comparison().isEmpty() ? "" : "<h2>By provider</h2>\n<p>" + escaped(compared())
-                + "</p>\n<table><tr><th>Target<th class=n>Place<th class=n>Once<th class=n>First year<th>Reads</tr>\n"
-                + bill.comparison().stream().map(offer -> cells(row(offer))).collect(Collectors.joining("\n")) + "</table>";
+        return bill.comparison().isEmpty()
+                ? ""
+                : "<h2>By provider</h2>\n<p>" + escaped(compared())
+                        + "</p>\n<table><tr><th>Target<th class=n>Place<th class=n>Once<th class=n>First year<th>Reads</tr>\n"
+                        + bill.comparison().stream().map(offer -> cells(row(offer))).collect(Collectors.joining("\n"))
+                        + "</table>";
     }
 
     /** The rules and the upkeep, and their sum if there are several. */

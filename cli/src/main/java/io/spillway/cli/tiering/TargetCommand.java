@@ -49,6 +49,8 @@ public final class TargetCommand extends ConsoleCommand {
                     "      --endpoint https://minio.example.org:9000 --ca company-ca.pem",
                     "  spillway target add cheap --type b2 --bucket my-archive --prefix spillway \\",
                     "      --credentials b2-key",
+                    "  spillway target add blob --type azure --bucket my-archive --class Cold \\",
+                    "      --credentials connection-string",
                     "  spillway target add open --type b2 --bucket my-files --layout native \\",
                     "      --credentials b2-key",
                     "  spillway target add cold --type directory --path /mnt/archive --read-only"})

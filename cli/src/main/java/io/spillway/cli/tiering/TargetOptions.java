@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.CredentialsFile;
 import picocli.CommandLine.IModelTransformer;
@@ -22,25 +23,25 @@ public final class TargetOptions {
     /** More certificates than a target keeps. */
     private static final int MOST_CA_BYTES = 64 << 10;
 
-    @Option(names = "--type", required = true, paramLabel = "TYPE", description = "directory, s3, or b2.")
+    @Option(names = "--type", required = true, paramLabel = "TYPE", description = "directory, s3, b2, or azure.")
     private String type = "";
 
     @Option(names = "--path", paramLabel = "DIR", description = "The folder of a directory target; created if it does not exist.")
     private Optional<Path> path = Optional.empty();
 
-    @Option(names = "--bucket", paramLabel = "BUCKET", description = "The bucket of an s3 or b2 target, which must exist.")
+    @Option(names = "--bucket", paramLabel = "BUCKET", description = "The bucket or container of a cloud target, which must exist.")
     private Optional<String> bucket = Optional.empty();
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Keeps everything under this prefix; each appliance needs its own.")
     private Optional<String> prefix = Optional.empty();
 
-    @Option(names = "--endpoint", paramLabel = "URL", description = "A service other than AWS or Backblaze, such as http://127.0.0.1:4566.")
+    @Option(names = "--endpoint", paramLabel = "URL", description = "The address of the service, if the type and the credentials do not imply it, such as http://127.0.0.1:4566.")
     private Optional<String> endpoint = Optional.empty();
 
-    @Option(names = "--region", paramLabel = "REGION", description = "The region of an s3 bucket (default: the one that the service names, else us-east-1).")
+    @Option(names = "--region", paramLabel = "REGION", description = "The region of an s3 bucket (default: the one that the service names, else us-east-1). For other types it selects the list prices.")
     private Optional<String> region = Optional.empty();
 
-    @Option(names = "--credentials", paramLabel = "FILE", description = "A file with the key of an s3 or b2 target: INI, CSV or JSON. FILE#NAME selects a profile. It is read once and stored encrypted.")
+    @Option(names = "--credentials", paramLabel = "FILE", description = "A file with the credentials of a cloud target: INI, CSV, JSON or a connection string. FILE#NAME selects a profile. It is read once and stored encrypted.")
     private Optional<Path> credentials = Optional.empty();
 
     @Option(names = "--aws-profile", paramLabel = "NAME", description = "Take credentials from this profile in the AWS files of the appliance's user, and renew them: a role, SSO, aws login or a credential process.")
@@ -49,17 +50,17 @@ public final class TargetOptions {
     @Option(names = "--aws-chain", description = "Take credentials where the AWS SDK finds them in the appliance's process, and renew them: environment, web identity, default profile, container, instance profile.")
     private boolean awsChain;
 
-    @Option(names = "--proxy", paramLabel = "URL|none|environment", description = "The HTTP proxy for an s3 or b2 target (default: environment, which is HTTPS_PROXY and NO_PROXY of the appliance).")
+    @Option(names = "--proxy", paramLabel = "URL|none|environment", description = "The HTTP proxy for a cloud target (default: environment, which is HTTPS_PROXY and NO_PROXY of the appliance).")
     private Optional<String> proxy = Optional.empty();
 
-    @Option(names = "--ca", paramLabel = "FILE|none", description = "PEM certificates of a private CA to trust for an s3 or b2 target. They are read once and kept.")
+    @Option(names = "--ca", paramLabel = "FILE|none", description = "PEM certificates of a private CA to trust for a cloud target. They are read once and kept.")
     private Optional<String> ca = Optional.empty();
 
-    @Option(names = "--class", paramLabel = "NAME", description = "The storage class that clients see for objects stored only there (default: the target's name). An"
-            + " S3 storage class is also used for the uploads.")
+    @Option(names = "--class", paramLabel = "NAME", description = "The storage class that clients see for objects stored only there (default: the target's name)."
+            + " A class of the cloud, such as GLACIER or Cool, is also used for the uploads.")
     private Optional<String> shownClass = Optional.empty();
 
-    @Option(names = "--encryption", paramLabel = "on|off", description = "Whether new data is encrypted (default: on for s3 and b2, off for directory).")
+    @Option(names = "--encryption", paramLabel = "on|off", description = "Whether new data is encrypted (default: on for a cloud, off for directory).")
     private Optional<String> encryption = Optional.empty();
 
     @Option(names = "--compression", paramLabel = "on|off", description = "Whether new data is compressed, where that makes it smaller (default: on).")
@@ -100,7 +101,12 @@ public final class TargetOptions {
     }
 
     public Map<String, String> credentials() throws CredentialsException {
-        return credentials.isPresent() ? CredentialsFile.read(credentials.get()) : Map.of();
+        return credentials.isPresent() ? credentials(type, credentials.get()) : Map.of();
+    }
+
+    /** Reads a credentials file for a type of target. */
+    public static Map<String, String> credentials(String type, Path file) throws CredentialsException {
+        return CredentialsFile.read(file, TargetProvider.installed(type).flatMap(TargetProvider::credentialSpellings));
     }
 
     /** Only the certificates leave this process, whatever else the file holds. */

@@ -1,5 +1,6 @@
 package io.spillway.dashboard.target;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,8 @@ import io.spillway.admin.RecoveryAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.call.AccessCalls;
 import io.spillway.admin.call.TargetCalls;
+import io.spillway.cloud.api.provider.TargetForm;
+import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
@@ -43,8 +46,10 @@ public class TargetSetupPages {
 
     @Get("/new")
     HttpResponse<String> form(HttpRequest<?> request, @QueryValue(defaultValue = "s3") String type) {
-        String known = List.of("b2", "directory").contains(type) ? type : "s3";
-        return Visit.show(out -> JteaddGenerated.render(out, null, PageAccess.visit(request), known));
+        List<TargetProvider> all = TargetProvider.installed().stream()
+                .sorted(Comparator.comparing(provider -> provider.form().title())).toList();
+        TargetProvider chosen = TargetProvider.installed(type).orElseGet(all::getFirst);
+        return Visit.show(out -> JteaddGenerated.render(out, null, PageAccess.visit(request), all, chosen));
     }
 
     /** The result replaces the form, and with it the credentials. It requests the probe itself, so that no probe delays the recovery key. */
@@ -60,7 +65,8 @@ public class TargetSetupPages {
                     HttpStatus.CONFLICT.getCode());
         }
         Map<String, String> settings = new HashMap<>(
-                Visit.given(form, "path", "bucket", "prefix", "endpoint", "region", "class", "proxy", "ca"));
+                Visit.given(form, Stream.concat(provider(form).form().location().stream().map(TargetForm.Field::name),
+                        Stream.of("proxy", "ca")).toArray(String[]::new)));
         settings.put("encryption", form.containsKey("encryption") ? "on" : "off");
         TargetAnswer added = save(visit, name, settings, form);
         return Visit.show(out -> JteaddedGenerated.render(out, null, visit, added)).header("HX-Retarget", "#setup");
@@ -69,6 +75,10 @@ public class TargetSetupPages {
     @Post("/{name}/credentials")
     HttpResponse<String> replaceCredentials(HttpRequest<?> request, @PathVariable String name,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
+        if (credentials(form).isEmpty()) {
+            // The API would keep the old ones.
+            throw new RefusedException("enter the new credentials", HttpStatus.BAD_REQUEST.getCode());
+        }
         save(PageAccess.visit(request), name, Map.of(), form);
         return Visit.show(out -> JtenoteGenerated.render(out, null, "The target now uses the new credentials.",
                 "/targets", "Back to targets")).header("HX-Retarget", "this");
@@ -77,8 +87,17 @@ public class TargetSetupPages {
     private static TargetAnswer save(Visit visit, String name, Map<String, String> settings, Map<String, String> form)
             throws UnreachableException, RefusedException {
         return visit.call(TargetCalls.add(Map.of("name", name, "type", form.getOrDefault("type", ""), "settings",
-                settings, "credentials", Visit.given(form, "aws_access_key_id", "aws_secret_access_key",
-                        "applicationKeyId", "applicationKey"))));
+                settings, "credentials", credentials(form))));
+    }
+
+    private static Map<String, String> credentials(Map<String, String> form) throws RefusedException {
+        return Visit.given(form, provider(form).form().credentialNames().toArray(String[]::new));
+    }
+
+    private static TargetProvider provider(Map<String, String> form) throws RefusedException {
+        return TargetProvider.installed(form.getOrDefault("type", "")).orElseThrow(
+                () -> new RefusedException("there is no such type of target; reload the page",
+                        HttpStatus.BAD_REQUEST.getCode()));
     }
 
     @Get("/recovery-key")

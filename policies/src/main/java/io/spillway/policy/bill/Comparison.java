@@ -31,9 +31,11 @@ final class Comparison implements Replay.Observer {
         this.own = own;
         for (String target : policy.targets().distinct().limit(MOST_TARGETS).toList()) {
             // Protection refuses archive classes.
-            boolean protects = policy.protect().target().filter(name -> Destination.members(name).contains(target)).isPresent();
+            boolean protects = policy.protect().target().filter(name -> Destination.members(name).contains(target))
+                    .isPresent();
             terms.market().stream().filter(prices -> !protects || prices.restores().isEmpty())
-                    .forEach(prices -> variants.add(new Variant(target, prices, new Lines(policy, terms.with(target, prices), months))));
+                    .forEach(prices -> variants
+                            .add(new Variant(target, prices, new Lines(policy, terms.with(target, prices), months))));
         }
     }
 
@@ -60,11 +62,14 @@ final class Comparison implements Replay.Observer {
         variants.stream()
                 .filter(variant -> variant.lines.acting().stream().anyMatch(line -> line.action instanceof Action.Tier
                         && Destination.members(line.target).contains(variant.target)))
-                .map(variant -> new Offer(variant.target, variant.prices, Bill.Sum.of(variant.lines.acting().stream().map(variant.lines::sum).toList())))
+                .map(variant -> new Offer(variant.target, variant.prices,
+                        Bill.Sum.of(variant.lines.acting().stream().map(variant.lines::sum).toList())))
                 .filter(offer -> offer.sum().firstYear().complete())
-                .sorted(Comparator.comparing(Offer::target).thenComparingDouble(offer -> offer.sum().firstYear().amount()))
+                .sorted(Comparator.comparing(Offer::target)
+                        .thenComparingDouble(offer -> offer.sum().firstYear().amount()))
                 .forEach(offer -> cheapest.putIfAbsent(
-                        List.of(offer.target(), offer.prices().place().provider(), offer.prices().restores().isEmpty()), offer));
+                        List.of(offer.target(), offer.prices().place().provider(), offer.prices().restores().isEmpty()),
+                        offer));
         return List.copyOf(cheapest.values());
     }
 }

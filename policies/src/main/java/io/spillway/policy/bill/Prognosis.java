@@ -48,7 +48,8 @@ public record Prognosis(Optional<Instant> finish, Map<String, Replay.Amount> soo
                                 ? new UpkeepBill(one.purpose, one.target, Bill.Sum.of(List.of(one.sum, other.sum)))
                                 : one.sum.requests() < other.sum.requests() ? other : one));
         return new Prognosis(all.stream().flatMap(one -> one.finish.stream()).max(Comparator.naturalOrder()), Map.of(),
-                all.stream().flatMap(one -> one.caveats.stream()).distinct().toList(), List.copyOf(upkeep.values()), List.of(),
+                all.stream().flatMap(one -> one.caveats.stream()).distinct().toList(), List.copyOf(upkeep.values()),
+                List.of(),
                 Optional.empty());
     }
 }

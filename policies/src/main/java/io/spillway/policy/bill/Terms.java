@@ -71,7 +71,8 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
                 }
             }
         });
-        return new Terms(from, kept, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond, all, conditions, market);
+        return new Terms(from, kept, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond, all,
+                conditions, market);
     }
 
     /** Terms without any price, limit or upkeep. */
@@ -87,13 +88,15 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
 
     /** The currency of the bill. */
     public String currency() {
-        return Stream.concat(targets.values().stream(), here.stream()).map(tariff -> tariff.book().currency()).findFirst().orElse("USD");
+        return Stream.concat(targets.values().stream(), here.stream()).map(tariff -> tariff.book().currency())
+                .findFirst().orElse("USD");
     }
 
     /** Adds a comparison with those of the places that have the bill's currency. */
     public Terms comparing(List<Tariff> places) {
         return new Terms(from, targets, already, here, alternatives, readShare, growth, until, layout, bytesPerSecond,
-                warnings, conditions, places.stream().filter(place -> place.book().currency().equals(currency())).toList());
+                warnings, conditions,
+                places.stream().filter(place -> place.book().currency().equals(currency())).toList());
     }
 
     /** The terms if one target were at another place, also as a mirror. */
@@ -101,7 +104,8 @@ public record Terms(Instant from, Map<String, Tariff> targets, Map<String, Store
         Map<String, Tariff> single = new TreeMap<>(targets);
         single.keySet().removeIf(name -> Destination.members(name).size() > 1);
         single.put(target, prices);
-        return new Terms(from, PairPrices.with(single), already, here, alternatives, readShare, growth, until, layout, bytesPerSecond);
+        return new Terms(from, PairPrices.with(single), already, here, alternatives, readShare, growth, until, layout,
+                bytesPerSecond);
     }
 
     public Destination destination(String target) {

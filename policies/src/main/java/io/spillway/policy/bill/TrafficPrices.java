@@ -20,7 +20,8 @@ public record TrafficPrices(Tariff data, Tariff plain) {
     public static Optional<TrafficPrices> of(Terms terms, String target) {
         return Optional.ofNullable(terms.targets().get(target)).map(data -> new TrafficPrices(data,
                 terms.alternatives().getOrDefault(target, List.of()).stream()
-                        .filter(other -> data.least().days() > 0 && List.of("STANDARD", "Hot").contains(other.place().storageClass()))
+                        .filter(other -> data.least().days() > 0
+                                && List.of("STANDARD", "Hot").contains(other.place().storageClass()))
                         .findFirst().orElse(data)));
     }
 

@@ -151,7 +151,8 @@ final class PriceBookReader {
                 Set.of("hours", "price", "requests", "copy"), Set.of(), problems).ifPresent(
                         speed -> restores.add(new Restore(entry.key(), (int) number(speed, "hours"),
                                 price(speed, "price", Optional.empty()),
-                                price(speed, "requests", Optional.empty()), price(speed, "copy", Optional.of(Money.ZERO))))));
+                                price(speed, "requests", Optional.empty()),
+                                price(speed, "copy", Optional.of(Money.ZERO))))));
         return restores;
     }
 

@@ -36,7 +36,8 @@ public final class PriceBooks {
     /** The books that come with Spillway. */
     public static PriceBooks ours() {
         PriceBooks books = new PriceBooks(Map.of(), List.of());
-        for (URL name : Stream.concat(OURS.stream().map(PriceBooks.class::getResource), PriceBooks.class.getClassLoader().resources(OF_CONNECTOR)).toList()) {
+        for (URL name : Stream.concat(OURS.stream().map(PriceBooks.class::getResource),
+                PriceBooks.class.getClassLoader().resources(OF_CONNECTOR)).toList()) {
             books = switch (books.with(text(name))) {
                 case Read.Accepted(PriceBooks more, _) -> more;
                 case Read.Rejected(List<Problem> problems) -> throw new IllegalStateException(name + ": " + problems);

@@ -46,6 +46,8 @@ public record TargetDiscovery(TargetProviders providers, FormatLevels levels) {
 
     private void requireLevel(TargetProvider provider, Map<String, String> settings)
             throws ObjectStoreException.UpgradeUnfinished {
+        String type = "a target of type " + provider.type();
+        levels.require(FormatLevel.of(provider.formatLevel(), type), type);
         Optional<String> feature = provider.newerThanFormat23(settings);
         if (feature.isPresent()) {
             levels.require(FormatLevel.V24, feature.get());

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,7 +37,7 @@ public final class TargetProviders {
     /** Loads the providers on the class path. No target may overlap the data directory or a volume. */
     public TargetProviders(Path data, List<Path> volumes) {
         this.reserved = Stream.concat(volumes.stream(), Stream.of(data)).toList();
-        ServiceLoader.load(TargetProvider.class).forEach(provider -> byType.put(provider.type(), provider));
+        TargetProvider.installed().forEach(provider -> byType.put(provider.type(), provider));
     }
 
     /** Converts a request for its provider, and refuses the options that the provider would ignore. */

@@ -77,14 +77,16 @@ final class TargetDiscoveryTest {
         Map<String, String> former = Map.of("class", "GLACIER", "stored-class", "GLACIER");
 
         assertThat(restored(Map.of(), former, FormatLevel.V24)).containsAllEntriesOf(former);
-        assertThat(restored(Map.of("class", "STANDARD"), former, FormatLevel.V24)).containsEntry("stored-class", "STANDARD");
+        assertThat(restored(Map.of("class", "STANDARD"), former, FormatLevel.V24)).containsEntry("stored-class",
+                "STANDARD");
     }
 
     @Test
     void aRestoreKeepsARegionThatTheServiceDoesNotTell() {
         Map<String, String> former = Map.of("region", "eastus");
 
-        assertThat(RestoreSource.restored(new TargetRequest("cold", "azure", Map.of(), Map.of()), Map.of(), former, FormatLevel.V25)).isEqualTo(former);
+        assertThat(RestoreSource.restored(new TargetRequest("cold", "azure", Map.of(), Map.of()), Map.of(), former,
+                FormatLevel.V25)).isEqualTo(former);
         assertThat(restored(Map.of(), former, FormatLevel.V25)).containsEntry("region", "us-east-1");
     }
 

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import com.azure.core.exception.ClientAuthenticationException;
 import com.azure.core.exception.HttpResponseException;
 import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.HttpResponse;
@@ -43,7 +42,13 @@ final class AzureExceptions {
             return new CloudException.Refused(doing, Network.untrustedRemedy());
         }
         for (Throwable cause : causes) {
-            if (cause instanceof HttpResponseException refusal && !(cause instanceof ClientAuthenticationException)
+            if (cause instanceof CloudException login) {
+                // This attempt was not sent, but an earlier one may have been.
+                return failure.getSuppressed().length == 0
+                        ? login
+                        : unanswered(doing + ": " + login.getMessage(), effect);
+            }
+            if (cause instanceof HttpResponseException refusal
                     && refusal.getResponse() != null) {
                 return answered(doing, effect, refusal.getResponse());
             }
@@ -53,10 +58,6 @@ final class AzureExceptions {
                                 || attempt.getCause() instanceof UnknownHostException);
                 return unanswered(doing + ": " + cause, unsent ? Effect.NONE : effect);
             }
-        }
-        if (causes.stream().anyMatch(ClientAuthenticationException.class::isInstance)) {
-            return new CloudException.AccessDenied(
-                    doing + ": " + String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
         }
         return unanswered(doing + ": the answer cannot be read (" + causes.getLast().getClass().getSimpleName()
                 + "); check that --endpoint names a blob service", effect);

@@ -15,6 +15,9 @@ import io.spillway.cloud.api.network.Network;
 import io.spillway.cloud.api.provider.InvalidTargetException;
 import io.spillway.cloud.api.provider.NetworkSettings;
 import io.spillway.cloud.api.provider.TargetCredentials;
+import io.spillway.cloud.api.provider.TargetForm;
+import io.spillway.cloud.api.provider.TargetForm.Field;
+import io.spillway.cloud.api.provider.TargetForm.Input;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cloud.api.provider.TargetSettings;
@@ -30,6 +33,14 @@ public final class B2TargetProvider implements TargetProvider {
     @Override
     public String type() {
         return "b2";
+    }
+
+    @Override
+    public TargetForm form() {
+        return new TargetForm("Backblaze B2",
+                List.of(TargetForm.BUCKET, TargetForm.PREFIX, TargetForm.endpoint("Leave empty for Backblaze.")),
+                List.of(new Field(KEY_ID, "Key ID", Input.REQUIRED), new Field(KEY, "Application key", Input.SECRET)),
+                List.of());
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +21,9 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.provider.InvalidTargetException;
 import io.spillway.cloud.api.provider.TargetCredentials;
+import io.spillway.cloud.api.provider.TargetForm;
+import io.spillway.cloud.api.provider.TargetForm.Field;
+import io.spillway.cloud.api.provider.TargetForm.Input;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.line.timeout.CallTimeout;
@@ -32,6 +36,13 @@ public final class DirectoryTargetProvider implements TargetProvider {
     @Override
     public String type() {
         return TYPE;
+    }
+
+    @Override
+    public TargetForm form() {
+        return new TargetForm("Folder", List.of(new Field(TargetOptions.PATH, "Folder", Input.PATH, "/mnt/archive",
+                "An absolute path on the appliance, such as an NFS mount. Created if it does not exist.")), List.of(),
+                List.of());
     }
 
     @Override

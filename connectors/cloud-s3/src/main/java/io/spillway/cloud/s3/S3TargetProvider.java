@@ -17,6 +17,10 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.provider.InvalidTargetException;
 import io.spillway.cloud.api.provider.NetworkSettings;
 import io.spillway.cloud.api.provider.TargetCredentials;
+import io.spillway.cloud.api.provider.TargetForm;
+import io.spillway.cloud.api.provider.TargetForm.Choice;
+import io.spillway.cloud.api.provider.TargetForm.Field;
+import io.spillway.cloud.api.provider.TargetForm.Input;
 import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cloud.api.provider.TargetSettings;
@@ -29,7 +33,7 @@ public final class S3TargetProvider implements TargetProvider {
     private static final String ACCESS_KEY = "aws_access_key_id";
     private static final String SECRET_KEY = "aws_secret_access_key";
     private static final String SESSION_TOKEN = "aws_session_token";
-    private static final String STORED_CLASS = "stored-class";
+    private static final String STORED_CLASS = TargetOptions.STORED_CLASS;
     private static final String AWS_PROFILE = "aws-profile";
     private static final String AWS_CHAIN = "aws-chain";
     /** Absent for AWS, and for services that do all that it does. */
@@ -39,6 +43,22 @@ public final class S3TargetProvider implements TargetProvider {
     @Override
     public String type() {
         return "s3";
+    }
+
+    @Override
+    public TargetForm form() {
+        return new TargetForm("Amazon S3 or compatible",
+                List.of(TargetForm.BUCKET, TargetForm.PREFIX, TargetForm.endpoint("Leave empty for AWS."),
+                        new Field(TargetOptions.REGION, "Region", Input.OPTIONAL, "detected", ""),
+                        new Field(TargetOptions.CLASS, "Storage class", Input.OPTIONAL, "",
+                                "Flexible Retrieval and Deep Archive take hours to read.",
+                                List.of(new Choice("", "Standard"), new Choice("STANDARD_IA", "Standard-IA"),
+                                        new Choice("GLACIER_IR", "Glacier Instant Retrieval"),
+                                        new Choice("GLACIER", "Glacier Flexible Retrieval"),
+                                        new Choice("DEEP_ARCHIVE", "Glacier Deep Archive")))),
+                List.of(new Field(ACCESS_KEY, "Access key ID", Input.REQUIRED),
+                        new Field(SECRET_KEY, "Secret access key", Input.SECRET)),
+                List.of());
     }
 
     @Override

@@ -111,7 +111,8 @@ public record BillRequest(Map<String, String> targets, Optional<String> staying,
 
     /** The places that providers offer, at this request's prices. */
     public List<Tariff> market(PriceBooks books) throws TierException {
-        return (prices.isPresent() ? with(books, prices.get()) : books).all().stream().filter(tariff -> !tariff.place().provider().equals("own")).toList();
+        return (prices.isPresent() ? with(books, prices.get()) : books).all().stream()
+                .filter(tariff -> !tariff.place().provider().equals("own")).toList();
     }
 
     private Conditions.Link link() {

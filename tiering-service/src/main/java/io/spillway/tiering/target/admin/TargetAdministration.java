@@ -192,13 +192,17 @@ public final class TargetAdministration {
         Layout layout = request.layout();
         Encryption encryption = request.encryption(provider.encryptsByDefault() ? Encryption.ON : Encryption.OFF);
         Map<String, String> place = settings(provider, request);
+        if (place.containsKey(TargetOptions.CLASS)) {
+            // The provider has translated its own name of a class.
+            use.requireFitClass(given.name(), place.get(TargetOptions.CLASS));
+        }
         // Before discovery, which writes to the place.
         String address = fingerprint(provider, request, place);
         String fingerprint = identify(provider, request, place, address);
         Optional<TargetRecord> known = known(request, fingerprint);
         Map<String, String> settings = new HashMap<>(
                 new TargetDiscovery(providers, levels).complete(request, place, known));
-        request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.put(TargetOptions.CLASS, shown));
+        request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.putIfAbsent(TargetOptions.CLASS, shown));
         settings.put(TargetRequest.ENCRYPTION, encryption.toString());
         settings.put(TargetRequest.COMPRESSION, request.compression());
         settings.put(TargetOptions.LAYOUT, TargetRequest.text(layout));

@@ -3,9 +3,11 @@ package io.spillway.cloud.api.provider;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -20,6 +22,31 @@ public interface TargetProvider {
     /** The value of {@code target add --type}. */
     String type();
 
+    /** The providers on the class path. */
+    static List<TargetProvider> installed() {
+        return ServiceLoader.load(TargetProvider.class).stream().map(ServiceLoader.Provider::get).toList();
+    }
+
+    static Optional<TargetProvider> installed(String type) {
+        return installed().stream().filter(provider -> provider.type().equals(type)).findFirst();
+    }
+
+    /** The lowest format level whose releases have this type. */
+    default int formatLevel() {
+        return 23;
+    }
+
+    TargetForm form();
+
+    /**
+     * Finds this type's credentials in one profile of a credentials file; absent if they are an access key pair. The function gets
+     * the fields by their names in lower case without separators, and a file's only line under the empty name. It returns the
+     * credentials by their stored names, which it must accept too, or none.
+     */
+    default Optional<UnaryOperator<Map<String, String>>> credentialSpellings() {
+        return Optional.empty();
+    }
+
     /** The options of this type, besides those that every target has. The caller refuses all others. */
     Set<String> options();
 
@@ -28,7 +55,10 @@ public interface TargetProvider {
         return Set.of();
     }
 
-    /** Validates the options and returns the settings to store. May initialise the location as a target. */
+    /**
+     * Validates the options and returns the settings to store. May initialise the location as a target. A {@code class} among them
+     * replaces the given one: clients and the engine know an archive only by the names of S3.
+     */
     Map<String, String> settings(TargetOptions options) throws InvalidTargetException;
 
     /** Validates the options for a location that is a target already. Writes nothing. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,6 +53,17 @@ public final class CredentialsFile {
      * @param file may end in {@code #NAME} to select a profile
      */
     public static Map<String, String> read(Path file) throws CredentialsException {
+        return read(file, Optional.empty());
+    }
+
+    /**
+     * Reads a file for one type of target.
+     *
+     * @param vendor finds its credentials among a profile's fields, if they are no access key pair. It gets names in lower case without
+     *        separators, and a file's only line under the empty name
+     */
+    public static Map<String, String> read(Path file, Optional<UnaryOperator<Map<String, String>>> vendor)
+            throws CredentialsException {
         String given = file.toString();
         int hash = Files.exists(file) ? -1 : given.lastIndexOf('#');
         Path path = hash < 0 ? file : Path.of(given.substring(0, hash));
@@ -61,7 +73,7 @@ public final class CredentialsFile {
         }
         try {
             return parse(TextFile.read(path, "credentials file"), hash < 0 ? DEFAULT : given.substring(hash + 1),
-                    subject);
+                    subject, vendor);
         } catch (TextFile.UnreadableException e) {
             throw new CredentialsException(String.valueOf(e.getMessage()), e);
         }
@@ -80,33 +92,49 @@ public final class CredentialsFile {
 
     /** The values of such a file's text; none for an empty text. */
     public static Map<String, String> parse(String text) throws CredentialsException {
-        return text.isBlank() ? Map.of() : parse(text, DEFAULT, "the text of the credentials");
+        return parse(text, Optional.empty());
     }
 
-    private static Map<String, String> parse(String text, String wanted, String subject) throws CredentialsException {
+    /** As {@link #read(Path, Optional)}, for a file's text. */
+    public static Map<String, String> parse(String text, Optional<UnaryOperator<Map<String, String>>> vendor)
+            throws CredentialsException {
+        return text.isBlank() ? Map.of() : parse(text, DEFAULT, "the text of the credentials", vendor);
+    }
+
+    private static Map<String, String> parse(String text, String wanted, String subject,
+            Optional<UnaryOperator<Map<String, String>>> vendor) throws CredentialsException {
         List<Profile> all = CredentialsSyntax.profiles(text, subject);
-        List<Profile> keyed = all.stream().filter(CredentialsFile::hasKey).toList();
+        List<Profile> keyed = all.stream().filter(
+                profile -> vendor.map(own -> !own.apply(folded(profile)).isEmpty()).orElseGet(() -> hasKey(profile)))
+                .toList();
         String name = all.stream().anyMatch(profile -> profile.name().equals(wanted))
                 ? wanted
                 : all.stream().map(Profile::name).filter(wanted::equalsIgnoreCase).findFirst().orElse(wanted);
         List<Profile> chosen = all.stream().filter(profile -> !profile.fields().isEmpty()
                 && (profile.name().equals(name) || (profile.name().isEmpty() && wanted.equals(DEFAULT)))).toList();
-        if (chosen.isEmpty() && keyed.size() == 1 && wanted.equals(DEFAULT)) {
-            chosen = keyed;
+        // A vendor's list without names holds the equivalent keys of one account.
+        boolean equivalent = vendor.isPresent() && !keyed.isEmpty()
+                && keyed.stream().allMatch(profile -> profile.name().matches("\\d+"));
+        if (chosen.isEmpty() && (keyed.size() == 1 || equivalent) && wanted.equals(DEFAULT)) {
+            chosen = List.of(keyed.getFirst());
         }
         Map<String, String> values = new HashMap<>();
         for (Profile profile : chosen) {
             SETTINGS.forEach((setting, names) -> find(profile, names.stream())
                     .ifPresent(field -> values.put(setting, field.getValue())));
         }
+        values.keySet().removeIf(setting -> vendor.isPresent() && !setting.startsWith("proxy_"));
         Optional<Profile> last = chosen.reversed().stream().filter(keyed::contains).findFirst();
         if (last.isPresent()) {
-            values.putAll(key(last.get(), subject));
+            values.putAll(vendor.isPresent() ? vendor.get().apply(folded(last.get())) : key(last.get(), subject));
         } else if (!keyed.isEmpty() && !values.containsKey("proxy_user")) {
             throw new CredentialsException(
                     subject + " has no key for the profile \"" + wanted + "\"; append one of these to the file's name: "
                             + keyed.stream().map(profile -> "#" + (profile.name().isEmpty() ? DEFAULT : profile.name()))
                                     .limit(20).collect(Collectors.joining(", ")));
+        } else if (vendor.isPresent() && values.isEmpty()) {
+            throw new CredentialsException(
+                    subject + " has no credentials for this type of target; docs/credentials.md lists the forms");
         } else if (chosen.stream()
                 .anyMatch(profile -> find(profile,
                         Stream.of("role_arn", "sso_session", "sso_start_url", "credential_process")).isPresent())
@@ -169,6 +197,11 @@ public final class CredentialsFile {
     private static Optional<Map.Entry<String, String>> find(Profile profile, Stream<String> names) {
         return names.map(CredentialsFile::folded).flatMap(name -> profile.fields().entrySet().stream()
                 .filter(field -> folded(field.getKey()).equals(name) && !field.getValue().isEmpty())).findFirst();
+    }
+
+    private static Map<String, String> folded(Profile profile) {
+        return profile.fields().entrySet().stream().filter(field -> !field.getValue().isEmpty())
+                .collect(Collectors.toMap(field -> folded(field.getKey()), Map.Entry::getValue, (_, later) -> later));
     }
 
     private static String folded(String name) {

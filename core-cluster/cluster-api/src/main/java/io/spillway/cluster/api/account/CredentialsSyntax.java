@@ -61,6 +61,10 @@ final class CredentialsSyntax {
     private static List<Profile> ini(List<String> lines) {
         String remedy = "add the line %s = ...";
         List<Profile> profiles = new ArrayList<>(List.of(new Profile("", remedy)));
+        if (lines.size() == 1) {
+            // It may be a value without a name, such as a connection string.
+            profiles.getFirst().fields().put("", bare(lines.getFirst()));
+        }
         for (String line : lines) {
             Matcher section = SECTION.matcher(line);
             Matcher field = LINE.matcher(line.replaceFirst("(?i)^set\\s+\"(.*)\"$", "$1"));
