@@ -142,6 +142,7 @@
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-b2</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-azure</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.spillway</groupId><artifactId>cloud-azure</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>cloud-ec2</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>s3-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.spillway</groupId><artifactId>swift-gateway</artifactId><version>${project.version}</version></dependency>

@@ -26,6 +26,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.network.TunnelProxy;
 import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.command.CommandProcess;

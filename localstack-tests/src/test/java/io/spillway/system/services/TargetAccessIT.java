@@ -19,6 +19,7 @@ import javax.net.ssl.SSLContext;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.spillway.cloud.api.network.Network;
+import io.spillway.cloud.api.network.TunnelProxy;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cloud.s3.S3Access;

@@ -19,14 +19,22 @@ import com.azure.core.http.policy.HttpPipelinePolicy;
 import com.azure.storage.blob.models.BlobContainerProperties;
 import com.azure.storage.blob.models.BlobImmutabilityPolicy;
 import com.azure.storage.blob.models.BlobImmutabilityPolicyMode;
-import com.azure.storage.blob.models.StorageAccountInfo;
 import io.spillway.cloud.api.Checksum;
+import io.spillway.cloud.api.CloudArchive.Readable;
+import io.spillway.cloud.api.CloudArchive.Speed;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.cloud.api.CloudReader.ReadRange;
+import io.spillway.cloud.api.CloudReader.UploadListing;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.CloudRemover.Removal;
+import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.CloudStore.PutCondition;
+import io.spillway.cloud.api.CloudStore.TargetFinding;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.StoredObject;
@@ -103,8 +111,7 @@ final class AzureCloudStore implements CloudStore {
     @Override
     public List<TargetFinding> inspect() throws CloudException {
         List<TargetFinding> findings = new ArrayList<>();
-        if (permitted(() -> container.client().getAccountInfo(null))
-                .filter(StorageAccountInfo::isHierarchicalNamespaceEnabled).isPresent()) {
+        if (permitted(container::hasHierarchicalNamespace).orElse(false)) {
             findings.add(new TargetFinding(TargetFinding.Severity.DANGER,
                     "the account has a hierarchical namespace (Data Lake Storage), which lists in another order",
                     "use an account without one"));

@@ -27,6 +27,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.network.Network;
 import org.jspecify.annotations.Nullable;
+
 /** The SDK's clients for one target, and the names of its blobs. */
 final class AzureContainer {
     /** The first with startFrom in listings. */
@@ -82,6 +83,14 @@ final class AzureContainer {
             throw new HttpResponseException(answer);
         }
         return answer;
+    }
+
+    /** The SDK's method for a container drops this header, and always answers false. */
+    boolean hasHierarchicalNamespace() {
+        try (HttpResponse answer = send(HttpMethod.GET,
+                client.getBlobContainerUrl() + "?restype=account&comp=properties", Map.of(), Context.NONE)) {
+            return Boolean.parseBoolean(answer.getHeaderValue(HttpHeaderName.fromString("x-ms-is-hns-enabled")));
+        }
     }
 
     /** Listings leave the quotes out, and headers have them. */

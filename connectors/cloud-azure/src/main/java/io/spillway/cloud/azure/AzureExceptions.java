@@ -14,6 +14,7 @@ import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.HttpResponse;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.network.Network;
+
 /** Classifies the SDK's failures. Its messages can hold a signature, so only status and error code are passed on. */
 final class AzureExceptions {
     private static final HttpHeaderName CODE = HttpHeaderName.fromString("x-ms-error-code");
@@ -96,8 +97,8 @@ final class AzureExceptions {
                 case 407 -> new CloudException.AccessDenied(
                         doing + ": the proxy wants a login; check proxy_user and proxy_password in the credentials");
                 case 416 -> new CloudException.Corrupt(doing + ": the blob ends before the range");
-                case 429, 503 -> new CloudException.Unavailable(message, LATER);
-                default -> status >= 500 || status == 408 || status < 300
+                // Throttling too: an earlier attempt may have been carried out.
+                default -> status >= 500 || status == 408 || status == 429 || status < 300
                         ? unanswered(message, effect)
                         : new CloudException.Refused(message, "check --endpoint and the account's settings");
             };

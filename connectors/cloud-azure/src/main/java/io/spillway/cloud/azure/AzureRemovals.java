@@ -14,6 +14,7 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.Generation;
 import io.spillway.cloud.azure.AzureExceptions.Effect;
+
 /** Deletes blobs, and the versions that an account with versioning would keep on the bill. */
 record AzureRemovals(AzureContainer container, AzureReads reads) {
     /** Requests for single blobs in flight; the pool has so many connections beside its lanes. */
@@ -44,6 +45,13 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
         }
         if (blob.properties().getVersionId() != null) {
             deleteVersion(blob.key(), blob.properties().getVersionId());
+            return;
+        }
+        // A blob from before versioning was enabled gets a version by its deletion, and only a listing shows that.
+        for (BlobItem version : reads.listings().previousVersions(blob.key())) {
+            if (AzureListings.etag(version).equals(blob.etag())) {
+                deleteVersion(blob.key(), version.getVersionId());
+            }
         }
     }
 

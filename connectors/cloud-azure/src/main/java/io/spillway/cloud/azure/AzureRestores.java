@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import com.azure.storage.blob.models.AccessTier;
 import com.azure.storage.blob.models.BlobProperties;
 import com.azure.storage.blob.models.CopyStatusType;
 import com.azure.storage.blob.models.RehydratePriority;
+import com.azure.storage.blob.specialized.BlobClientBase;
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.CloudArchive.Readable;
 import io.spillway.cloud.api.CloudArchive.Speed;
@@ -101,10 +103,10 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
 
     void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         AzureBlob blob = reads.find(ref.ref());
-        if (!blob.isArchived()) {
-            return;
-        }
         String doing = container.doing("rehydrating", ref.key());
+        if (!blob.isArchived()) {
+            throw new CloudException.Refused(doing, "the blob is not in the Archive tier, and is read at once");
+        }
         CloudRef name = copyOf(ref.key(), blob.etag());
         BlobClient client = container.blob(name.key());
         RehydratePriority priority = speed == Speed.EXPEDITED ? RehydratePriority.HIGH : RehydratePriority.STANDARD;
@@ -115,26 +117,43 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
                         () -> client.setAccessTierWithResponse(AccessTier.HOT, priority, null, null, Context.NONE));
             }
         } else if (copy.isPresent() && isUsable(copy.get())) {
-            var _ = AzureExceptions.call(doing, Effect.NONE, () -> client
-                    .setMetadataWithResponse(Map.of(DAYS, Integer.toString(days)), null, null, Context.NONE));
-            removals.deleteReplaced(reads.find(name));
+            extend(doing, copy.get(), days);
         } else if (blob.properties().getArchiveStatus() == null) {
             if (copy.isPresent()) {
                 removals.delete(copy.get());
             }
             try {
-                AzureExceptions.call(doing, Effect.NONE, () -> container.send(HttpMethod.PUT, client.getBlobUrl(),
-                        Map.of("x-ms-copy-source", blob.client().getBlobUrl(), "x-ms-source-if-match",
-                                AzureContainer.quoted(blob.etag()),
-                                "If-None-Match", "*", "x-ms-access-tier", AzureTier.HOT.toString(),
-                                "x-ms-rehydrate-priority", priority.toString(),
-                                "x-ms-meta-" + DAYS, Integer.toString(days), "Content-Length", "0"),
-                        Context.NONE)).close();
+                copy(doing, blob, client, days,
+                        Map.of("If-None-Match", "*", "x-ms-rehydrate-priority", priority.toString()));
             } catch (CloudException.PreconditionFailed | CloudException.Refused e) {
                 // Another node, or an attempt whose answer was lost, may have begun it.
                 var _ = find(name).orElseThrow(() -> e);
             }
         }
+    }
+
+    private void extend(String doing, AzureBlob copy, int days) throws CloudException {
+        if (copy.lockedUntil().isEmpty()) {
+            var _ = AzureExceptions.call(doing, Effect.NONE, () -> copy.client()
+                    .setMetadataWithResponse(Map.of(DAYS, Integer.toString(days)), null, null, Context.NONE));
+            removals.deleteReplaced(reads.find(CloudRef.newest(copy.key())));
+        } else if (!(state(copy) instanceof Readable.Until(Instant end)
+                && end.isAfter(copy.seen().plus(Duration.ofDays(days))))) {
+            // A container's default policy freezes the metadata for good, but allows a new version.
+            copy(doing, copy, copy.client(), days, Map.of());
+        }
+    }
+
+    private void copy(String doing, AzureBlob source, BlobClientBase to, int days, Map<String, String> more)
+            throws CloudException {
+        Map<String, String> headers = new HashMap<>(more);
+        headers.putAll(Map.of("x-ms-copy-source", source.client().getBlobUrl(), "x-ms-source-if-match",
+                AzureContainer.quoted(source.etag()),
+                "x-ms-access-tier", AzureTier.HOT.toString(), "x-ms-meta-" + DAYS, Integer.toString(days),
+                "Content-Length", "0"));
+        AzureExceptions
+                .call(doing, Effect.NONE, () -> container.send(HttpMethod.PUT, to.getBlobUrl(), headers, Context.NONE))
+                .close();
     }
 
     /** Deletes the copy of a blob that is deleted. */
@@ -162,7 +181,7 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
     }
 
     private void expire(Listing.Item item) throws CloudException {
-        Optional<AzureBlob> copy = find(CloudRef.newest(item.key()));
+        Optional<AzureBlob> copy = item instanceof Listing.Stored stored ? find(stored.ref().ref()) : Optional.empty();
         if (copy.isPresent() && state(copy.get()) instanceof Readable.Archived && !copy.get().isLocked()) {
             removals.deleteReplaced(copy.get());
             removals.delete(copy.get());

@@ -1,4 +1,4 @@
-package io.spillway.system.services;
+package io.spillway.cloud.api.network;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,15 +11,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** An HTTP proxy that wants a login, and leads every CONNECT to one port of 127.0.0.1, whatever host it names. */
-final class TunnelProxy implements AutoCloseable {
-    static final String USER = "proxy-user";
-    static final String PASSWORD = "proxy-password";
+public final class TunnelProxy implements AutoCloseable {
+    public static final String USER = "proxy-user";
+    public static final String PASSWORD = "proxy-password";
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Set<String> tunnels = ConcurrentHashMap.newKeySet();
     private final int port;
 
-    TunnelProxy(int port) throws IOException {
+    public TunnelProxy(int port) throws IOException {
         this.port = port;
         Thread.ofVirtual().start(() -> {
             try {
@@ -33,12 +33,12 @@ final class TunnelProxy implements AutoCloseable {
         });
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + server.getLocalPort();
     }
 
     /** The hosts and ports that were asked for. */
-    Set<String> tunnels() {
+    public Set<String> tunnels() {
         return tunnels;
     }
 
