@@ -48,8 +48,8 @@ import io.spillway.line.Line;
 
 /** A container of Azure Blob Storage as a target. */
 final class AzureCloudStore implements CloudStore {
-    /** Azure's limit for a block. */
-    private static final long MAX_BLOCK = 4000L << 20;
+    /** Azure's limit of 50,000 blocks of 4,000 MiB, rounded down. */
+    private static final long MAX_BLOB = 190L << 40;
 
     private final AzureTarget target;
     private final Function<CloudKey, AzureTier> tiers;
@@ -104,7 +104,7 @@ final class AzureCloudStore implements CloudStore {
                         TargetCapabilities.StatEvidence.STORED),
                 new TargetCapabilities.Parts(MULTIPART_THRESHOLD, PART_SIZE, 1, AzurePuts.MAX_BLOCKS,
                         TargetCapabilities.Unfinished.EXPIRING),
-                MAX_BLOCK * AzurePuts.MAX_BLOCKS, TargetCapabilities.Archives.RESTORED_FIRST,
+                MAX_BLOB, TargetCapabilities.Archives.RESTORED_FIRST,
                 TargetCapabilities.Locks.OUTLIVE_THEIR_KEY);
     }
 

@@ -78,6 +78,8 @@ final class AzureContainer {
     HttpResponse send(HttpMethod method, String url, Map<String, String> headers, Context context) {
         var request = new HttpRequest(method, url).setHeaders(
                 new HttpHeaders(headers).set(HttpHeaderName.fromString("x-ms-version"), VERSION.getVersion()));
+        // The SDK would sign a missing length as "null".
+        request.setHeader(HttpHeaderName.CONTENT_LENGTH, headers.getOrDefault("Content-Length", "0"));
         HttpResponse answer = client.getHttpPipeline().sendSync(request, context);
         if (answer.getStatusCode() >= 300) {
             throw new HttpResponseException(answer);

@@ -149,8 +149,7 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
         Map<String, String> headers = new HashMap<>(more);
         headers.putAll(Map.of("x-ms-copy-source", source.client().getBlobUrl(), "x-ms-source-if-match",
                 AzureContainer.quoted(source.etag()),
-                "x-ms-access-tier", AzureTier.HOT.toString(), "x-ms-meta-" + DAYS, Integer.toString(days),
-                "Content-Length", "0"));
+                "x-ms-access-tier", AzureTier.HOT.toString(), "x-ms-meta-" + DAYS, Integer.toString(days)));
         AzureExceptions
                 .call(doing, Effect.NONE, () -> container.send(HttpMethod.PUT, to.getBlobUrl(), headers, Context.NONE))
                 .close();
