@@ -59,6 +59,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-directory</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-b2</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cloud-azure</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.backblaze.b2</groupId><artifactId>b2-sdk-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.backblaze.b2</groupId><artifactId>b2-sdk-httpclient</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId><scope>test</scope></dependency>

@@ -20,11 +20,11 @@ record LineObjects(Workload kind, long count, Body body) {
     record Read(long bytes, Latencies firstBytes) {}
 
     static LineObjects of(Workload kind, Size size) {
-        long total = kind == Workload.SMALL || kind.isB2() ? size.bytes() / 4 : size.bytes();
+        long total = kind == Workload.SMALL || kind.isB2() || kind.isAzure() ? size.bytes() / 4 : size.bytes();
         long each = switch (kind) {
-            case LARGE, PARTS, B2_LARGE -> total;
+            case LARGE, PARTS, B2_LARGE, AZURE_LARGE -> total;
             case ENCRYPTED, COMPRESSIBLE -> Math.min(total, 64 << 20);
-            case MEDIUM, B2_MEDIUM -> Math.min(total, 4 << 20);
+            case MEDIUM, B2_MEDIUM, AZURE_MEDIUM -> Math.min(total, 4 << 20);
             case SMALL -> 100 << 10;
         };
         return new LineObjects(kind, total / each, kind == Workload.COMPRESSIBLE ? Body.text(each) : new Body(each));

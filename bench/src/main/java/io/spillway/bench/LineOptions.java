@@ -35,7 +35,11 @@ final class LineOptions {
     }
 
     enum Workload {
-        LARGE, MEDIUM, SMALL, PARTS, ENCRYPTED, COMPRESSIBLE, B2_LARGE, B2_MEDIUM;
+        LARGE, MEDIUM, SMALL, PARTS, ENCRYPTED, COMPRESSIBLE, B2_LARGE, B2_MEDIUM, AZURE_LARGE, AZURE_MEDIUM;
+
+        boolean isAzure() {
+            return this == AZURE_LARGE || this == AZURE_MEDIUM;
+        }
 
         boolean isB2() {
             return this == B2_LARGE || this == B2_MEDIUM;
@@ -46,7 +50,7 @@ final class LineOptions {
     Set<Row> rows = EnumSet.allOf(Row.class);
     @Option(names = "--loads", split = ",", defaultValue = "LARGE,MEDIUM,SMALL", description = "for the part LINE: some of ${COMPLETION-CANDIDATES}; default: ${DEFAULT-VALUE}")
     List<Workload> loads = List.of();
-    @Option(names = "--size", defaultValue = "2GiB", description = "for the part LINE: of a load; SMALL and B2 take a quarter; default: ${DEFAULT-VALUE}")
+    @Option(names = "--size", defaultValue = "2GiB", description = "for the part LINE: of a load; SMALL, B2 and AZURE take a quarter; default: ${DEFAULT-VALUE}")
     Size size = new Size(0);
     @Option(names = "--read-seconds", defaultValue = "30", description = "for the part LINE: after which a client starts no further read; default: ${DEFAULT-VALUE}")
     int readSeconds;

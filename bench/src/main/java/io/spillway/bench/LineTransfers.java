@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.spillway.bench.LineOptions.Row;
 import io.spillway.bench.LineOptions.Workload;
+import io.spillway.bench.cloud.Azurite;
 import io.spillway.bench.cloud.B2Simulator;
 import io.spillway.bench.cloud.LongLine;
 
@@ -30,6 +31,8 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) impl
                             folder.toAbsolutePath());
                     if (kind.isB2()) {
                         rows.withB2();
+                    } else if (kind.isAzure()) {
+                        rows.withAzurite();
                     } else {
                         rows.withMinio();
                         rows.firstSync(Row.SITE);
@@ -64,6 +67,12 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) impl
                 server.complete(b2.endpoint());
                 tiered(List.of("--type", "b2", "--bucket", B2Simulator.BUCKET, "--endpoint", far.toString(),
                         "--credentials", b2.credentials(folder.resolve("credentials")).toString()));
+            }
+        }
+
+        void withAzurite() throws IOException, InterruptedException {
+            try (Azurite azurite = Azurite.start(folder)) {
+                tiered(azurite.place(line.to(azurite::endpoint), folder.resolve("credentials")));
             }
         }
 

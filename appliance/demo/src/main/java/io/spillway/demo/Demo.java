@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
                 "  spillway demo --exit --cloud localstack"})
 public final class Demo implements Callable<Integer> {
     private enum Cloud {
-        DIRECTORY, LOCALSTACK, B2
+        DIRECTORY, LOCALSTACK, B2, AZURE
     }
 
     @Option(names = "--data", paramLabel = "DIR", defaultValue = "spillway-demo", description = "The folder for all that the demo makes (default: ./${DEFAULT-VALUE}); what an earlier demo made there is replaced.")
@@ -43,7 +43,7 @@ public final class Demo implements Callable<Integer> {
     @Option(names = "--from", paramLabel = "DIR", description = "The folder whose files are taken in (default: the project's own tree). They are only read.")
     private Optional<Path> from = Optional.empty();
 
-    @Option(names = "--cloud", paramLabel = "CLOUD", defaultValue = "directory", description = "directory, a folder that stands for a cloud; localstack, S3 on this machine, which needs Python 3.13; or b2, a simulator of Backblaze B2, which needs Python 3.11 or later (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--cloud", paramLabel = "CLOUD", defaultValue = "directory", description = "directory, a folder that stands for a cloud; localstack, S3 on this machine, which needs Python 3.13; b2, a simulator of Backblaze B2, which needs Python 3.11 or later; or azure, the emulator Azurite, which needs Node 22 or micromamba (default: ${DEFAULT-VALUE}).")
     private Cloud cloud = Cloud.DIRECTORY;
 
     @Option(names = "--sites", paramLabel = "NUMBER", defaultValue = "1", description = "2 shows a pair of sites instead: one is lost, and the other one goes on.")
@@ -304,6 +304,8 @@ public final class Demo implements Callable<Integer> {
                     () -> DemoCloud.localStack(children, folder, home));
             case B2 -> narration.step("Start the simulator of Backblaze B2 (the first time it is installed)",
                     () -> DemoCloud.b2(children, folder, home));
+            case AZURE -> narration.step("Start Azurite, the emulator of Azure (the first time it is installed)",
+                    () -> DemoCloud.azure(children, folder, home));
         };
     }
 

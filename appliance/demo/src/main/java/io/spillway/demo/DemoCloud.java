@@ -13,12 +13,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.provider.InvalidTargetException;
+import io.spillway.cloud.api.provider.TargetCredentials;
+import io.spillway.cloud.api.provider.TargetOptions;
+import io.spillway.cloud.api.provider.TargetProvider;
 import io.spillway.cloud.b2.B2CloudStore;
 import io.spillway.cloud.b2.B2CloudStore.B2Credentials;
 import io.spillway.cloud.b2.B2Settings;
@@ -80,7 +85,7 @@ final class DemoCloud {
             throw new DemoException("no bucket could be made on LocalStack: " + e.getMessage(), e);
         }
         S3Target target = new S3Target(BUCKET, "us-east-1", Optional.of(server.endpoint()), "");
-        return bucket("s3", server, folder, credentials, () -> new S3CloudStore(target, S3Settings.DEFAULT,
+        return bucket("s3", server.endpoint(), folder, credentials, () -> new S3CloudStore(target, S3Settings.DEFAULT,
                 () -> new S3Credentials(KEY_ID, KEY, Optional.empty())));
     }
 
@@ -90,11 +95,25 @@ final class DemoCloud {
         Server server = Server.start(children, folder, home, "b2_simulator", "", "--key-id", KEY_ID, "--key", KEY,
                 "--bucket", BUCKET);
         B2Target target = new B2Target(BUCKET, Optional.of(server.endpoint()), "");
-        return bucket("b2", server, folder, Map.of("applicationKeyId", KEY_ID, "applicationKey", KEY),
+        return bucket("b2", server.endpoint(), folder, Map.of("applicationKeyId", KEY_ID, "applicationKey", KEY),
                 () -> new B2CloudStore(target, B2Settings.DEFAULT, () -> new B2Credentials(KEY_ID, KEY)));
     }
 
-    private static DemoCloud bucket(String type, Server server, DemoFolder folder, Map<String, String> credentials,
+    /** Starts Azurite, which the first time is installed, with a container. */
+    static DemoCloud azure(Children children, DemoFolder folder, Optional<Path> home)
+            throws DemoException, InterruptedException, InvalidTargetException {
+        String connection = Server.start(children, folder, home, "azurite", "", BUCKET).announcement();
+        Map<String, String> secrets = Map.of("connection_string", connection);
+        TargetCredentials credentials = new TargetCredentials(secrets);
+        TargetProvider provider = ServiceLoader.load(TargetProvider.class).stream().map(ServiceLoader.Provider::get)
+                .filter(one -> one.type().equals("azure")).findFirst().orElseThrow();
+        Map<String, String> settings = provider
+                .settings(new TargetOptions("azure", Map.of("bucket", BUCKET), credentials, List.of()));
+        return bucket("azure", URI.create(connection.replaceFirst(".*BlobEndpoint=", "")), folder, secrets,
+                () -> provider.open(settings, () -> credentials, _ -> false));
+    }
+
+    private static DemoCloud bucket(String type, URI endpoint, DemoFolder folder, Map<String, String> credentials,
             Supplier<CloudStore> store) throws DemoException {
         Path file = folder.cloudCredentials();
         try {
@@ -104,13 +123,17 @@ final class DemoCloud {
         } catch (IOException e) {
             throw new DemoException("the file " + file + " could not be written: " + e, e);
         }
-        return new DemoCloud(type, List.of(Map.entry("bucket", BUCKET), Map.entry("endpoint", server.endpoint()),
+        return new DemoCloud(type, List.of(Map.entry("bucket", BUCKET), Map.entry("endpoint", endpoint),
                 Map.entry("credentials", file)), credentials, () -> listed(store));
     }
 
     /** The real service whose prices a bill takes for it. */
     String place() {
-        return type.equals("b2") ? "b2:us-west:standard" : "aws:us-east-1:GLACIER_IR";
+        return switch (type) {
+            case "b2" -> "b2:us-west:standard";
+            case "azure" -> "azure:eastus:Cold";
+            default -> "aws:us-east-1:GLACIER_IR";
+        };
     }
 
     /** The options of {@code target add} that describe it. */
@@ -147,8 +170,8 @@ final class DemoCloud {
         }
     }
 
-    /** A server that a script of the project's tree installs and runs. */
-    private record Server(URI endpoint) {
+    /** A server that a script of the project's tree installs and runs, and the line in which it printed its address. */
+    private record Server(URI endpoint, String announcement) {
         private static final Path SCRIPTS = Path.of("localstack-tests", "servers");
         /** The first start installs it: about a minute, more on a slow line. */
         private static final Duration PATIENCE = Duration.ofMinutes(6);
@@ -178,7 +201,7 @@ final class DemoCloud {
                         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()));
                 URI endpoint = URI.create("http://127.0.0.1:" + port);
                 long end = System.nanoTime() + PATIENCE.toNanos();
-                while (!(health.isEmpty() ? Files.readString(log).contains("\"url\"") : answers(endpoint, health))) {
+                while (!(health.isEmpty() ? announced(log, endpoint).isPresent() : answers(endpoint, health))) {
                     if (!server.process().isAlive()) {
                         throw new DemoException(name + " did not start: " + ApplianceChild.lastLine(log));
                     }
@@ -188,10 +211,14 @@ final class DemoCloud {
                     }
                     TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 }
-                return new Server(endpoint);
+                return new Server(endpoint, announced(log, endpoint).orElse(""));
             } catch (IOException e) {
                 throw new DemoException(name + " could not be started: " + e, e);
             }
+        }
+
+        private static Optional<String> announced(Path log, URI endpoint) throws IOException {
+            return Files.readAllLines(log).stream().filter(line -> line.contains(endpoint.toString())).findFirst();
         }
 
         private static int freePort() throws IOException {

@@ -120,7 +120,7 @@ record DemoFolder(Path path) {
     private List<Path> made() {
         List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), exported(), policy(), recoveryKey(), log(),
                 cloudLog("localstack"),
-                cloudLog("b2_simulator"),
+                cloudLog("b2_simulator"), cloudLog("azurite"),
                 cloudCredentials(), site(FIRST_SITE), siteLog(FIRST_SITE), site(SECOND_SITE), siteLog(SECOND_SITE)));
         for (int number = 1; number <= NODES; number++) {
             made.addAll(List.of(node(number), nodeLog(number)));

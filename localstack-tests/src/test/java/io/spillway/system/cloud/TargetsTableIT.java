@@ -20,6 +20,8 @@ import io.spillway.cloud.s3.S3CloudStore.S3Credentials;
 import io.spillway.cloud.s3.S3Settings;
 import io.spillway.cloud.s3.S3Settings.ConditionalWrites;
 import io.spillway.cloud.s3.S3Target;
+import io.spillway.system.azure.Azurite;
+import io.spillway.system.azure.WithAzurite;
 import io.spillway.system.b2.B2Simulator;
 import io.spillway.system.localstack.LocalStack;
 import io.spillway.system.localstack.WithLocalStack;
@@ -30,14 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The table of {@code docs/targets.md} says what the adapters do, at their defaults and as a probe of each finds it. */
-@ExtendWith(WithLocalStack.class)
+@ExtendWith({WithLocalStack.class, WithAzurite.class})
 final class TargetsTableIT {
     private static final Path PAGE = Path.of("../docs/targets.md");
     /** What the service has recommended for years. */
     private static final int B2_RECOMMENDED_PART = 100_000_000;
 
     @Test
-    void theTableOfTargetsIsTrue(LocalStack server, @TempDir Path folder) throws Exception {
+    void theTableOfTargetsIsTrue(LocalStack server, Azurite azurite, @TempDir Path folder) throws Exception {
         List<List<Ability>> targets = new ArrayList<>();
         targets.add(found(new DirectoryCloudStore(
                 new DirectoryTarget(folder, DirectoryCloudStore.mark(folder), ""))));
@@ -50,6 +52,7 @@ final class TargetsTableIT {
                 B2Buckets buckets = B2Buckets.on(simulator)) {
             targets.add(found(buckets.store(buckets.make())));
         }
+        targets.add(found(azurite.open("table/")));
         assertThat(tableOfThePage()).containsExactlyElementsOf(rows(targets));
     }
 

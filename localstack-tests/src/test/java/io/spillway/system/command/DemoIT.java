@@ -84,6 +84,14 @@ class DemoIT {
         tourOfAnArchive();
     }
 
+    @Test
+    @Tag("faults")
+    void anArchiveMovesToAzure() throws Exception {
+        tourOfAnArchive("--cloud", "azure");
+
+        assertThat(folder.resolve("output")).content().contains("Start Azurite", "--type azure");
+    }
+
     @ParameterizedTest
     @CsvSource({"localstack", "b2"})
     @Tag("faults") // a minute each

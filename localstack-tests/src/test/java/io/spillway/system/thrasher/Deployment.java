@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.azure.Azurite;
 import io.spillway.system.release.Release;
 import io.spillway.system.services.ModelledService;
 import io.spillway.system.services.ServiceModel;
@@ -77,9 +78,7 @@ final class Deployment {
             tenants.add(new Tenant(Site.DEFAULT, Tenant.LEAVER));
         }
         for (int i = 0; i < plan.targets(); i++) {
-            targets.add(i == 0 && (has(Feature.S3_TARGET) || has(Feature.WIDE_AREA))
-                    ? s3Target("t0")
-                    : folderTarget(Site.DEFAULT, "t" + i));
+            targets.add(i == 0 ? firstTarget("t0") : folderTarget(Site.DEFAULT, "t" + i));
         }
         if (has(Feature.NAMESPACES)) {
             namespaces.add("lab");
@@ -100,6 +99,20 @@ final class Deployment {
             ClientActions.createBucket(this, tenant);
         }
         secure();
+    }
+
+    private Target firstTarget(String name) throws IOException {
+        if (has(Feature.S3_TARGET) || has(Feature.WIDE_AREA)) {
+            return s3Target(name);
+        }
+        // No release so far knows Azure.
+        if (has(Feature.AZURE_TARGET) && !has(Feature.PREVIOUS_RELEASE)
+                && build.equals(PackagedAppliance.lib().toAbsolutePath())) {
+            Azurite azurite = own(Azurite.start());
+            return new Target(Site.DEFAULT, name,
+                    List.copyOf(azurite.place("site/", folder.resolve("target-credentials"))), () -> azurite.names(""));
+        }
+        return folderTarget(Site.DEFAULT, name);
     }
 
     private Target folderTarget(String namespace, String name) {

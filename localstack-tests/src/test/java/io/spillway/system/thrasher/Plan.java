@@ -33,6 +33,7 @@ record Plan(long seed, int steps, Set<String> without) {
         SHREDDING(30),
         MIRRORS(30),
         S3_TARGET(35),
+        AZURE_TARGET(18),
         WIDE_AREA(25),
         LONG_STALLS(20),
         UNREPLICATED_BUCKETS(50),

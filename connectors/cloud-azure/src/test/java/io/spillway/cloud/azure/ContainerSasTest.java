@@ -26,9 +26,12 @@ final class ContainerSasTest extends FakeScenario {
 
     private void permit(String permissions) throws InvalidTargetException {
         TargetProvider provider = new AzureTargetProvider();
-        TargetCredentials sas = new TargetCredentials(Map.of("sas_token", "sv=2025-01-05&sr=c&se=2099-01-01T00%3A00%3A00Z&sp=" + permissions + "&sig=" + SIGNATURE));
-        Map<String, String> options = Map.of("endpoint", azure.endpoint().toString(), "bucket", FakeAzure.CONTAINER, "class", "Archive");
-        use(provider.open(provider.settings(new TargetOptions("azure", options, sas, List.of())), () -> sas, FakeScenario::isPack));
+        TargetCredentials sas = new TargetCredentials(Map.of("sas_token",
+                "sv=2025-01-05&sr=c&se=2099-01-01T00%3A00%3A00Z&sp=" + permissions + "&sig=" + SIGNATURE));
+        Map<String, String> options = Map.of("endpoint", azure.endpoint().toString(), "bucket", FakeAzure.CONTAINER,
+                "class", "Archive");
+        use(provider.open(provider.settings(new TargetOptions("azure", options, sas, List.of())), () -> sas,
+                FakeScenario::isPack));
     }
 
     @Test
@@ -60,6 +63,7 @@ final class ContainerSasTest extends FakeScenario {
     void aRefusalDoesNotShowTheSignature() throws Exception {
         permit("rl");
 
-        assertThatThrownBy(() -> put(PACK, BYTES)).isInstanceOf(CloudException.AccessDenied.class).hasMessageNotContaining(SIGNATURE);
+        assertThatThrownBy(() -> put(PACK, BYTES)).isInstanceOf(CloudException.AccessDenied.class)
+                .hasMessageNotContaining(SIGNATURE);
     }
 }
