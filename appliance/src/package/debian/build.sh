@@ -25,7 +25,7 @@ Section: admin
 Priority: optional
 Description: S3 object store that moves cold data to the cloud
  Spillway keeps objects on local disks behind the S3 API. Rules move cold
- objects to AWS S3, to Backblaze B2 or to a folder. Clients notice nothing.
+ objects to AWS S3, Azure, Backblaze B2 or a folder. Clients notice nothing.
  The package brings its own Java.
 CONTROL
 dpkg-deb --root-owner-group -Zgzip --build "$root" "$target/spillway_${version}_$(dpkg --print-architecture).deb" >/dev/null

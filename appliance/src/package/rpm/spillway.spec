@@ -18,7 +18,8 @@ Suggests: fuse3, fuse3-libs
 
 %description
 Spillway stores objects on local disks behind the S3 API. Policies move cold
-objects to AWS S3, Backblaze B2 or a folder. The package includes its own Java.
+objects to AWS S3, Azure, Backblaze B2 or a folder.
+The package includes its own Java.
 
 %install
 cp -al "%{_sourcedir}/root/." "%{buildroot}"

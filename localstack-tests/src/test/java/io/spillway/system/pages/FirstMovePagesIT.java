@@ -6,13 +6,16 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import javax.net.ServerSocketFactory;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.spillway.cloud.azure.fake.FakeAzure;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
@@ -99,6 +102,9 @@ class FirstMovePagesIT {
         click("Tier old objects");
         shows("#bill", "5 objects");
         shows("#bill", "3 due now, 2 later");
+        click("Compare providers");
+        shows("#bill", "azure:eastus");
+        console.screenshot("editor-providers");
         shows("#bill", "give them under \"Enter prices\"");
         click("Apply policy: move 3 objects at the next run");
         click("Run now");
@@ -290,6 +296,37 @@ class FirstMovePagesIT {
         console.readable(Map.of("target-new", "/targets/new", "recovery-key", "/targets/recovery-key", "targets-broken",
                 "/targets", "templates", "/policies", "import-s3", "/transfers?form=s3", "first-policy",
                 "/policies/archive"));
+    }
+
+    @Test
+    @Order(10)
+    void anAzureContainerBecomesATargetAndChangesItsLogin() throws IOException {
+        try (var azure = new FakeAzure(InstantSource.system(), ServerSocketFactory.getDefault())) {
+            console.go("/targets/new?type=azure");
+            fill(Map.of("name", "blob", "bucket", FakeAzure.CONTAINER, "connection_string", "AccountKey=hush;BlobEndpoint=" + azure.endpoint()));
+            page.getByLabel("Access tier").selectOption("Cool");
+            click("Service principal");
+            console.screenshot("target-azure");
+            click("Add and probe");
+            shows("main", "The probe passed");
+
+            console.go("/targets");
+            page.locator("[data-dialog=credentials-blob]").click();
+            Locator save = page.locator("dialog[open] button.main");
+            save.click();
+            shows("dialog[open]", "enter the new credentials");
+            click("Shared access signature");
+            fill(Map.of("sas_token", "se=2020-01-01&sig=hush"));
+            save.click();
+            shows("dialog[open]", "the SAS expired at 2020-01-01");
+            console.screenshot("target-azure-credentials");
+            fill(Map.of("sas_token", "sp=rwdl&sr=c&se=2999-01-01&sig=hush"));
+            save.click();
+            shows("dialog[open]", "now uses the new credentials");
+
+            console.go("/targets");
+            assertThat(page.content() + appliance.output()).contains("tier Cool", "STANDARD_IA", "expires at 2999-01-01").doesNotContain("hush");
+        }
     }
 
     private static void runImport() {

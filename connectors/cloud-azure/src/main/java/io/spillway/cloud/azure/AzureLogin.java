@@ -47,7 +47,7 @@ sealed interface AzureLogin {
         /** The cause and the remedy, once it has expired. */
         Optional<String> expired(Instant now) {
             return expiry.filter(now::isAfter).map(
-                    end -> "the SAS expired at " + end + "; create a new one, and give it with --credentials FILE");
+                    end -> "the SAS expired at " + end + "; replace the credentials with a new one");
         }
 
         @Override
