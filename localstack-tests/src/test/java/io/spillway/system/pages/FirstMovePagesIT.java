@@ -303,7 +303,8 @@ class FirstMovePagesIT {
     void anAzureContainerBecomesATargetAndChangesItsLogin() throws IOException {
         try (var azure = new FakeAzure(InstantSource.system(), ServerSocketFactory.getDefault())) {
             console.go("/targets/new?type=azure");
-            fill(Map.of("name", "blob", "bucket", FakeAzure.CONTAINER, "connection_string", "AccountKey=hush;BlobEndpoint=" + azure.endpoint()));
+            fill(Map.of("name", "blob", "bucket", FakeAzure.CONTAINER, "connection_string",
+                    "AccountKey=hush;BlobEndpoint=" + azure.endpoint()));
             page.getByLabel("Access tier").selectOption("Cool");
             click("Service principal");
             console.screenshot("target-azure");
@@ -325,7 +326,8 @@ class FirstMovePagesIT {
             shows("dialog[open]", "now uses the new credentials");
 
             console.go("/targets");
-            assertThat(page.content() + appliance.output()).contains("tier Cool", "STANDARD_IA", "expires at 2999-01-01").doesNotContain("hush");
+            assertThat(page.content() + appliance.output())
+                    .contains("tier Cool", "STANDARD_IA", "expires at 2999-01-01").doesNotContain("hush");
         }
     }
 
