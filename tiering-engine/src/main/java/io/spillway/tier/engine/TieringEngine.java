@@ -462,7 +462,7 @@ public final class TieringEngine implements AutoCloseable {
         }
     }
 
-    private void checkRestores() throws ObjectStoreException, InterruptedException {
+    void checkRestores() throws ObjectStoreException, InterruptedException {
         do {
             if (parts.restores().look()) {
                 engines.signal(GroupEngines.Signal.RESTORED);

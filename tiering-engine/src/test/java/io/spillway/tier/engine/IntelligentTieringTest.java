@@ -80,4 +80,15 @@ class IntelligentTieringTest extends EngineScenario {
         assertThat(objects.page(node.bucket().ref(), 0, 1).getFirst().proof().doubt().map(RemoteObjects.Doubt::cause))
                 .contains(RemoteObjects.Cause.ALTERED);
     }
+
+    @Test
+    void theEngineHasEndedCopiesRemovedEverySixHours() throws Exception {
+        node.engine().checkRestores();
+        node.clock().advance(Duration.ofHours(5));
+        node.engine().checkRestores();
+        assertThat(cloud.expiries()).isEqualTo(1);
+        node.clock().advance(Duration.ofHours(1));
+        node.engine().checkRestores();
+        assertThat(cloud.expiries()).isEqualTo(2);
+    }
 }

@@ -31,6 +31,8 @@ public final class ArchivingCloud implements UnaryOperator<CloudStore> {
     private final AtomicInteger polls = new AtomicInteger();
     private final Set<CloudKey> polledAfterRequest = ConcurrentHashMap.newKeySet();
 
+    private final AtomicInteger expiries = new AtomicInteger();
+
     private record Copy(Instant from, Instant until) {}
 
     public ArchivingCloud(TestClock clock, Duration takes) {
@@ -46,6 +48,11 @@ public final class ArchivingCloud implements UnaryOperator<CloudStore> {
     /** How often somebody has asked whether an object can be read. */
     public int polls() {
         return polls.get();
+    }
+
+    /** How often the target was told to remove ended copies. */
+    public int expiries() {
+        return expiries.get();
     }
 
     /** Moves request restores in the background. Waits for the first poll of each, by which the engine has recorded it. */
@@ -74,6 +81,11 @@ public final class ArchivingCloud implements UnaryOperator<CloudStore> {
                         new TargetCapabilities.Evidence(own.evidence().small(), own.evidence().large(),
                                 TargetCapabilities.StatEvidence.STORED),
                         own.parts(), own.maxObjectBytes(), TargetCapabilities.Archives.RESTORED_FIRST, own.locks());
+            }
+
+            @Override
+            public void expireRestores() {
+                expiries.incrementAndGet();
             }
 
             @Override
