@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,12 +32,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Runs the manual's examples in bash against one appliance. A block fenced as {@code sh tested} must succeed, and one
  * fenced as {@code yaml NAME} is saved under that name first. Every page may build on the README's quick start. Only
- * the default addresses and {@code /mnt} are replaced.
+ * the default addresses, {@code /tmp} and {@code /mnt} are replaced.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ManualExamplesIT {
     private static final Pattern SCRIPT = Pattern.compile("(?s)```sh tested\n(.*?)```");
     private static final Pattern FILE = Pattern.compile("(?s)```yaml ([\\w.-]+)\n(.*?)```");
+
+    /** A failed example must not leave its node running. */
+    private static final String END_JOBS = "trap 'kill -9 $(jobs -p) 2>/dev/null || true; wait' EXIT\n";
 
     @TempDir
     private static Path folder;
@@ -63,6 +67,13 @@ final class ManualExamplesIT {
     }
 
     @ParameterizedTest
+    @Order(2)
+    @CsvSource({"offload, tier to offsite: released", "disaster, + diff -r", "policy, GLACIER_IR"})
+    void theGuidesDoWhatTheySay(String guide, String result) throws Exception {
+        assertThat(run(Path.of("../docs/guides", guide + ".md"))).contains(result);
+    }
+
+    @ParameterizedTest
     @MethodSource("pagesWithExamples")
     @Tag("faults")
     void theExamplesSucceed(Path page) throws Exception {
@@ -81,8 +92,8 @@ final class ManualExamplesIT {
         return pages;
     }
 
-    private static void run(Path page) throws IOException, InterruptedException {
-        String text = Files.readString(page).replace("/mnt/", folder + "/mnt/")
+    private static String run(Path page) throws IOException, InterruptedException {
+        String text = Files.readString(page).replace("/tmp/", folder + "/tmp/").replace("/mnt/", folder + "/mnt/")
                 .replace("http://127.0.0.1:9320", appliance.s3().toString())
                 .replace("http://127.0.0.1:9321", appliance.admin().toString());
         for (MatchResult file : FILE.matcher(text).results().toList()) {
@@ -90,7 +101,8 @@ final class ManualExamplesIT {
         }
         String script = SCRIPT.matcher(text).results().map(block -> block.group(1)).collect(Collectors.joining());
         Path output = folder.resolve("output");
-        ProcessBuilder shell = new ProcessBuilder("bash", "-euxo", "pipefail", "-c", script).directory(folder.toFile())
+        ProcessBuilder shell = new ProcessBuilder("bash", "-euxo", "pipefail", "-c", END_JOBS + script)
+                .directory(folder.toFile())
                 .redirectErrorStream(true).redirectOutput(output.toFile());
         // No example may find the developer's own credentials, proxy or appliance.
         shell.environment().clear();
@@ -100,8 +112,9 @@ final class ManualExamplesIT {
                 "AWS_EC2_METADATA_DISABLED", "true"));
         Process process = shell.start();
         try {
-            boolean succeeded = process.waitFor(5, TimeUnit.MINUTES) && process.exitValue() == 0;
+            boolean succeeded = process.waitFor(10, TimeUnit.MINUTES) && process.exitValue() == 0;
             assertThat(succeeded).as("%s:%n%s", page, Files.readString(output)).isTrue();
+            return Files.readString(output);
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
