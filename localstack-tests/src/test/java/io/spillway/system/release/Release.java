@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Every release. Add one here, then run {@code localstack-tests/releases/record.sh FORMAT}. */
 public enum Release {
@@ -21,6 +22,12 @@ public enum Release {
 
     public static Release latest() {
         return values()[values().length - 1];
+    }
+
+    /** All, or the one whose format {@code -Dspillway.release} names. */
+    static Stream<Release> selected() {
+        return Stream.of(values())
+                .filter(release -> release.format == Integer.getInteger("spillway.release", release.format));
     }
 
     /** What was recorded of it. */

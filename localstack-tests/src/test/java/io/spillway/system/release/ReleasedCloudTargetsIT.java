@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,7 +39,7 @@ class ReleasedCloudTargetsIT {
     Path folder;
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.spillway.system.release.Release#selected")
     void inS3(Release release, LocalStack cloud) throws Exception {
         try (S3Buckets buckets = S3Buckets.on(cloud)) {
             upgrade(release, place("s3", buckets.makeVersioned(), cloud.endpoint().toString(),
@@ -48,7 +48,7 @@ class ReleasedCloudTargetsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.spillway.system.release.Release#selected")
     void inB2(Release release, B2Simulator cloud) throws Exception {
         try (B2Buckets buckets = B2Buckets.on(cloud)) {
             upgrade(release, place("b2", buckets.make(), cloud.url().toString(),

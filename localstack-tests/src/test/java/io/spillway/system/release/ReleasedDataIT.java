@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
@@ -89,7 +89,7 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @MethodSource("io.spillway.system.release.Release#selected")
     void itsDataDirectoryOpensAfterACrashAndIsUpgraded(Release release) throws Exception {
         unpack(release);
         try (ApplianceProcess appliance = serve("data")) {
@@ -142,7 +142,7 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"FORMAT_1,plain", "FORMAT_23,plain", "FORMAT_23,encrypted", "FORMAT_24,plain", "FORMAT_24,encrypted"})
+    @MethodSource("targets")
     void itsBackupsRestoreWhatItsTargetHolds(Release release, String target) throws Exception {
         unpack(release);
         List<Object> restore = new ArrayList<>(List.of("restore", "--from", target, "--type", "directory", "--path",
@@ -194,5 +194,11 @@ class ReleasedDataIT {
                     .storageClassAsString()).isNotNull();
             assertThat(ask("data", "policy", "list").at("/0/next").isNull()).isTrue();
         }
+    }
+
+    static Stream<Arguments> targets() {
+        return Release.selected()
+                .flatMap(release -> (release == Release.FORMAT_1 ? Stream.of("plain") : Stream.of("plain", "encrypted"))
+                        .map(target -> Arguments.of(release, target)));
     }
 }

@@ -91,7 +91,7 @@ abstract class S3ImportContract {
 
     @Test
     void theWholeHistoryArrivesAndASecondRunAddsOnlyWhatIsNew() throws Exception {
-        assumeTrue(keepsVersions());
+        assumeTrue(keepsVersions(), "the source keeps no versions");
         Instant until = Instant.now().plus(30, ChronoUnit.DAYS).truncatedTo(ChronoUnit.SECONDS);
         String odd = "a b+c%20/\u00fc&<.txt";
         try (S3Client source = source()) {
@@ -167,7 +167,7 @@ abstract class S3ImportContract {
     @Test
     @org.junit.jupiter.api.Tag("faults") // a thousand objects, and a restart
     void versionsStayInOrderThroughAKillAndANewMasterKey() throws Exception {
-        assumeTrue(keepsVersions());
+        assumeTrue(keepsVersions(), "the source keeps no versions");
         try (S3Client source = source()) {
             source.createBucket(request -> request.bucket("many"));
             source.putBucketVersioning(

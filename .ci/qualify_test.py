@@ -1,0 +1,80 @@
+#!/usr/bin/env python3
+"""Runs .ci/qualify in a small repository, whose Maven writes the reports that a test asks for."""
+
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+MAVEN = """
+case "$*" in *-DskipTests*) echo build >>calls; exit ;; esac
+mkdir -p module/target/failsafe-reports
+report() {
+    echo "$1" >>calls
+    echo "<testsuite>$2</testsuite>" >"module/target/failsafe-reports/TEST-p.$1.xml"
+    echo "[INFO] Tests run: 1, Time elapsed: 1 s -- in p.$1"
+}
+eval "$BEFORE"
+case "$*" in *!p/FirstIT*) ;; *) report FirstIT '<testcase classname="p.FirstIT" name="one"/>' ;; esac
+eval "$BETWEEN"
+report SecondIT "<testcase classname='p.SecondIT' name='two'>$SECOND</testcase>"
+"""
+
+
+class QualifyTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.root = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.root)
+        for name, script in {"mvnw": MAVEN, ".ci/long": "exec ./mvnw", ".ci/new-files": "", "spillway": "git remote -v | grep git://",
+                             "bench/run.sh": 'echo "${SOAK:-passed}: heap"'}.items():
+            (self.root / name).parent.mkdir(exist_ok=True)
+            (self.root / name).write_text(f"#!/bin/sh\n{script}\n")
+            (self.root / name).chmod(0o755)
+        shutil.copy(Path(__file__).with_name("qualify"), self.root / ".ci")
+        shutil.copy(Path(__file__).parent.with_name("pom.xml"), self.root)
+        (self.root / ".gitignore").write_text(".qualify\ntarget\ncalls\n")
+        self.commit()
+
+    def commit(self) -> None:
+        subprocess.run("git init -q && git add . && git -c user.name=t -c user.email=t@example.com commit -qm t --allow-empty --no-gpg-sign",
+                       shell=True, cwd=self.root, check=True)
+
+    def qualify(self, *words: str, **environment: str) -> dict[str, str]:
+        """Returns the result of each step."""
+        (self.root / "calls").write_text("")
+        done = subprocess.run([self.root / ".ci/qualify", *words], env=os.environ | environment, capture_output=True, text=True, check=False)
+        self.code, self.calls = done.returncode, (self.root / "calls").read_text().split()
+        return {line.split()[0]: line.split()[1] for line in done.stdout.splitlines()}
+
+    def test_it_goes_on_after_failures_and_succeeds_only_when_all_passed_at_this_commit(self) -> None:
+        table = self.qualify(SECOND="<failure/>", SOAK="MISSED")
+        self.assertEqual([table[step] for step in ("verify", "clone", "faults", "soak")], ["FAILED", "passed", "FAILED", "FAILED"])
+        self.assertEqual((self.qualify("faults")["faults"], self.calls, self.code), ("passed", ["SecondIT"], 1))
+        self.qualify()
+        self.assertEqual(self.code, 0)
+        self.qualify()
+        self.assertEqual((self.calls, self.code), ([], 0))
+        self.commit()
+        self.assertEqual((self.qualify("faults")["verify"], self.calls, self.code), ("stale", ["build", "FirstIT", "SecondIT"], 1))
+
+    def test_an_interrupted_profile_resumes_after_its_last_class(self) -> None:
+        self.assertEqual(self.qualify("faults", BETWEEN="kill $PPID; exit 1")["faults"], "unfinished")
+        self.assertEqual((self.qualify("faults")["faults"], self.calls), ("passed", ["SecondIT"]))
+
+    def test_a_step_passes_only_if_its_tests_ran(self) -> None:
+        for name, value, verdict in [("SECOND", "<skipped message='isTriedWhole is false'/>", "passed"),
+                                     ("BEFORE", "exit", "INCOMPLETE"),
+                                     ("SECOND", "<skipped>not run: mounts need root</skipped>", "INCOMPLETE"),
+                                     ("BETWEEN", "report AbortedIT", "INCOMPLETE"),
+                                     ("BETWEEN", "echo BUILD FAILURE", "FAILED"),
+                                     ("BETWEEN", "echo There are test failures", "FAILED"),
+                                     ("BETWEEN", "echo >>pom.xml", "stale")]:
+            with self.subTest(value):
+                self.assertEqual(self.qualify("sso", "--again", **{name: value})["sso"], verdict)
+        self.assertEqual((self.qualify("sso"), self.code), ({}, 2))
+
+
+if __name__ == "__main__":
+    unittest.main()
