@@ -17,6 +17,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <!-- For the plain uploads that moves are compared with. -->
     <dependency>
@@ -46,6 +47,12 @@
             <phase>verify</phase>
             <goals><goal>exec</goal></goals>
             <configuration><executable>${maven.multiModuleProjectDirectory}/.ci/lint</executable></configuration>
+          </execution>
+          <execution>
+            <id>test-qualify</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration><executable>${maven.multiModuleProjectDirectory}/.ci/qualify_test.py</executable></configuration>
           </execution>
         </executions>
       </plugin>

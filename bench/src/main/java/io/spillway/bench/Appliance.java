@@ -3,8 +3,8 @@ package io.spillway.bench;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,11 +117,15 @@ final class Appliance implements AutoCloseable {
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
     }
 
-    /** Asks the admin API as the operator. */
-    String get(String path) throws IOException {
-        URLConnection request = admin.resolve(path).toURL().openConnection();
+    /** Prepares a request of the operator to the admin API. */
+    HttpURLConnection request(String path) throws IOException {
+        HttpURLConnection request = (HttpURLConnection) admin.resolve(path).toURL().openConnection();
         request.setRequestProperty("Authorization", "Bearer " + Files.readString(data.resolve("admin-token")).strip());
-        try (InputStream answer = request.getInputStream()) {
+        return request;
+    }
+
+    String get(String path) throws IOException {
+        try (InputStream answer = request(path).getInputStream()) {
             return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -85,7 +85,9 @@ final class MeasureCommand implements Callable<Integer> {
         /** Memory while very many files are imported; only if asked for. */
         IMPORT_MEMORY,
         /** A policy's first and repeated passes over one container; only if asked for, since to fill it takes long. */
-        POLICY
+        POLICY,
+        /** A year of imports, tiering and expiration; only if asked for. */
+        SOAK
     }
 
     @Option(names = "--launcher", required = true, description = "the appliance's own: ./spillway")
@@ -98,14 +100,14 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS, SOAK and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(
                     EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
                             Part.DISTANCE, Part.PAUSES, Part.FLUSHES, Part.VOLUMES,
                             Part.MINIO, Part.REPAIR, Part.REVERSE,
                             Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
-                            Part.EARLIER, Part.LINE, Part.PROTECT));
+                            Part.EARLIER, Part.LINE, Part.PROTECT, Part.SOAK));
     @Mixin
     private LineOptions line = new LineOptions();
     @Option(names = "--protect-rows", split = ",", description = "for the part PROTECT: some of ${COMPLETION-CANDIDATES}; default: all")
@@ -137,7 +139,7 @@ final class MeasureCommand implements Callable<Integer> {
     private int buckets;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
-    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS and IMPORT_MEMORY, 10000000 for POLICY, HUGE, REVERSE and WAITING")
+    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS, SOAK and IMPORT_MEMORY, 10000000 for POLICY, HUGE, REVERSE and WAITING")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
@@ -162,6 +164,10 @@ final class MeasureCommand implements Callable<Integer> {
         }
         if (!line.isValid()) {
             System.err.println("The part line needs positive rates and times, and a --size of at least 1MiB");
+            return 2;
+        }
+        if (parts.contains(Part.SOAK) && objects.filter(count -> count < Soak.MIN_FILES).isPresent()) {
+            System.err.println("The part soak needs --objects of at least " + Soak.MIN_FILES);
             return 2;
         }
         Deadline.in(Duration.ofMinutes(minutes));
@@ -223,6 +229,7 @@ final class MeasureCommand implements Callable<Integer> {
             case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
             case IMPORT -> new Imports(bed, rclone, objects.orElse(100_000L), moved.orElse(4L));
             case IMPORT_MEMORY -> new ImportMemory(bed, objects.orElse(1_000_000L));
+            case SOAK -> new Soak(bed, objects.orElse(1_000_000L));
             case POLICY -> new RepeatedPass(bed, objects.orElse(10_000_000L));
         };
     }

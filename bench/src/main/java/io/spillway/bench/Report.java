@@ -22,6 +22,15 @@ final class Report {
     private final Map<Subject, List<Double>> loads = new LinkedHashMap<>();
     private final Map<Subject, List<Double>> transfers = new LinkedHashMap<>();
     private final Map<Subject, List<Double>> others = new LinkedHashMap<>();
+    private final List<String> checks = new ArrayList<>();
+    private long misses;
+
+    /** Records whether a limit was kept. A miss counts as an error. */
+    void check(String limit, boolean kept) {
+        checks.add((kept ? "passed: " : "MISSED: ") + limit);
+        misses += kept ? 0 : 1;
+        System.out.println(checks.getLast());
+    }
 
     void add(Measurement measurement) {
         System.out.println(measurement.inWords());
@@ -53,9 +62,9 @@ final class Report {
         rows.computeIfAbsent(new Subject(figure.what(), figure.unit()), _ -> new ArrayList<>()).add(figure.value());
     }
 
-    /** Of all loads and rounds. */
+    /** Of all loads, checks and rounds. */
     long errors() {
-        return (long) loads.entrySet().stream().filter(row -> row.getKey().unit().equals("errors"))
+        return misses + (long) loads.entrySet().stream().filter(row -> row.getKey().unit().equals("errors"))
                 .flatMap(row -> row.getValue().stream()).mapToDouble(Double::doubleValue).sum();
     }
 
@@ -80,6 +89,7 @@ final class Report {
             others.forEach((subject, values) -> text.append("| %s | %d | %s %s |\n".formatted(subject.what(),
                     values.size(), middle(values), subject.unit())));
         }
+        checks.forEach(check -> text.append("\n- ").append(check).append('\n'));
         return text.toString();
     }
 
