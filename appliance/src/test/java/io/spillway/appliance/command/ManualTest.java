@@ -87,7 +87,9 @@ class ManualTest {
         }
         try {
             parser.parseArgs(find(WORD, line).stream().takeWhile(word -> !END_OF_ARGUMENTS.matcher(word).matches())
-                    .map(word -> word.replaceAll("['\"]", "")).toArray(String[]::new));
+                    .map(word -> word.replaceAll("['\"]", ""))
+                    // A guide keeps a time in this variable.
+                    .map(word -> word.equals("$before") ? "2h" : word).toArray(String[]::new));
             return Stream.empty();
         } catch (ParameterException e) {
             return Stream.of(e);

@@ -68,7 +68,7 @@ final class ManualExamplesIT {
 
     @ParameterizedTest
     @Order(2)
-    @CsvSource({"offload, tier to offsite: released", "disaster, + diff -r", "policy, GLACIER_IR"})
+    @CsvSource({"offload, tier to offsite: released", "disaster, + diff -r", "policy, azure:eastus"})
     void theGuidesDoWhatTheySay(String guide, String result) throws Exception {
         assertThat(run(Path.of("../docs/guides", guide + ".md"))).contains(result);
     }
