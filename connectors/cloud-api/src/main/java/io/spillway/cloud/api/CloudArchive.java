@@ -39,7 +39,7 @@ public interface CloudArchive {
      * Asks for a copy that can be read for so many days. While one is being made this changes nothing; if one is there, it
      * stays for so many days from now.
      *
-     * @throws CloudException.Refused if the service has archive classes and the object is in none, or its class knows no such speed
+     * @throws CloudException.Refused if the service takes no restore of an object that it reads at once, or its class knows no such speed
      */
     default void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         // It can be read already.

@@ -79,7 +79,7 @@ public record TargetCapabilities(Versions versions, Set<PutCondition.Kind> condi
         NONE,
         /** A removal is {@link CloudException.AccessDenied} until the lock ends. */
         REMOVED_LATER,
-        /** As {@link #REMOVED_LATER}. Though keys have no versions, a locked object stays listed and readable after its key was overwritten. */
+        /** As {@link #REMOVED_LATER}. Though keys have no versions, an object that is locked, or that another program has overwritten, may stay listed and readable. */
         OUTLIVE_THEIR_KEY
     }
 

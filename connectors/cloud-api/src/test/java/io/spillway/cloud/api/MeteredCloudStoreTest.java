@@ -53,8 +53,7 @@ final class MeteredCloudStoreTest {
         store.cancel(new UploadId(KEY, "none"));
         store.capabilities();
         store.inspect();
-        assertThatThrownBy(() -> store.restore(stored.ref(), 1, CloudArchive.Speed.BULK))
-                .isInstanceOf(CloudException.Refused.class);
+        store.restore(stored.ref(), 1, CloudArchive.Speed.BULK);
         assertThatThrownBy(() -> store.retain(stored.ref(), Instant.MAX)).isInstanceOf(CloudException.Refused.class);
 
         CloudUsage usage = store.usage();
@@ -62,7 +61,7 @@ final class MeteredCloudStoreTest {
             long bytes = operation == CloudOperation.PUT ? 700 : operation == CloudOperation.OPEN ? 300 : 0;
             assertThat(usage.of(operation)).as("%s", operation).isEqualTo(
                     new CloudUsage.Calls(1,
-                            operation == CloudOperation.RESTORE || operation == CloudOperation.RETAIN ? 1 : 0, bytes));
+                            operation == CloudOperation.RETAIN ? 1 : 0, bytes));
         }
     }
 

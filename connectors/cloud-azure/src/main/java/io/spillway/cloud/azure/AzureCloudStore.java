@@ -20,21 +20,12 @@ import com.azure.storage.blob.models.BlobContainerProperties;
 import com.azure.storage.blob.models.BlobImmutabilityPolicy;
 import com.azure.storage.blob.models.BlobImmutabilityPolicyMode;
 import io.spillway.cloud.api.Checksum;
-import io.spillway.cloud.api.CloudArchive.Readable;
-import io.spillway.cloud.api.CloudArchive.Speed;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
-import io.spillway.cloud.api.CloudReader.CloudContent;
-import io.spillway.cloud.api.CloudReader.ReadRange;
-import io.spillway.cloud.api.CloudReader.UploadListing;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRef.ExactRef;
-import io.spillway.cloud.api.CloudRemover.Removal;
-import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.CloudStore;
-import io.spillway.cloud.api.CloudStore.PutCondition;
-import io.spillway.cloud.api.CloudStore.TargetFinding;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.StoredObject;
@@ -124,8 +115,8 @@ final class AzureCloudStore implements CloudStore {
                     "use a container with version-level immutability and no default policy"));
         }
         findings.add(new TargetFinding(TargetFinding.Severity.NOTE,
-                "the blob service does not show the account's lifecycle rules",
-                "make sure that none deletes or archives the target's blobs"));
+                "the blob service does not show the account's lifecycle rules and soft delete",
+                "make sure that no rule deletes or archives the target's blobs; soft delete delays erasure and shredding"));
         return findings;
     }
 

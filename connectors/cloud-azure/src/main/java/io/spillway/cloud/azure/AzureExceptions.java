@@ -86,11 +86,12 @@ final class AzureExceptions {
                 new CloudException.Refused(message, "create the container, or correct --bucket");
             case "BlobImmutableDueToPolicy", "BlobImmutableDueToLegalHold" ->
                 new CloudException.AccessDenied(message + "; the blob is locked");
+            case "InvalidAuthenticationInfo" -> new CloudException.AccessDenied(message + "; check the credentials");
             case "SnapshotsPresent" -> new CloudException.Refused(message, "delete the blob's snapshots");
             case "BlobAccessTierNotSupportedForAccountType" -> new CloudException.Refused(message,
                     "use a general-purpose v2 account; Archive needs LRS, GRS or RA-GRS");
             case "AuthorizationPermissionMismatch" -> new CloudException.AccessDenied(message
-                    + "; grant the role Storage Blob Data Contributor (Owner for locks), or a SAS with read, write, delete, delete version and list");
+                    + "; grant the role Storage Blob Data Contributor (Owner for versions and locks), or a SAS with read, write, delete, delete version and list");
             default -> switch (status) {
                 case 401, 403 -> new CloudException.AccessDenied(message
                         + "; check the credentials, their expiry, this node's clock and the account's firewall");

@@ -19,7 +19,7 @@ import io.spillway.cloud.api.Generation;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.azure.AzureExceptions.Effect;
-/** Lists current blobs, and those previous versions that were locked: they must outlast an attacker's overwrite or delete. */
+/** Lists blobs with their previous versions, which an attacker, a mistake or an interrupted delete may have left. */
 record AzureListings(AzureContainer container) {
     private static final int FEW = 16;
 
@@ -42,7 +42,7 @@ record AzureListings(AzureContainer container) {
                 break;
             }
             int order = name(item).compareTo(from);
-            if ((order > 0 || order == 0 && age(item).compareTo(below) < 0) && (isCurrent(item) || wasLocked(item))
+            if ((order > 0 || order == 0 && age(item).compareTo(below) < 0)
                     && isOurs(item, prefix)) {
                 found.add(item);
             }

@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import javax.xml.stream.XMLStreamException;
 
 import com.azure.core.http.HttpHeaderName;
@@ -50,12 +49,11 @@ record AzureReads(AzureContainer container, AzureListings listings) {
             case Generation.Newest _ -> AzureBlob.read(container, key, container.blob(key));
             case Generation.Version _ -> throw new CloudException.NotFound(
                     container.doing("describing", key) + ": blobs are named by entity tag");
-            case Generation.Tagged(String etag) -> find(key, etag, AzureListings::wasLocked);
+            case Generation.Tagged(String etag) -> find(key, etag);
         };
     }
 
-    /** @param counts selects the previous versions that may stand in for the blob */
-    AzureBlob find(CloudKey key, String etag, Predicate<BlobItem> counts) throws CloudException {
+    private AzureBlob find(CloudKey key, String etag) throws CloudException {
         try {
             AzureBlob current = find(CloudRef.newest(key));
             if (!current.etag().equals(etag)) {
@@ -64,7 +62,7 @@ record AzureReads(AzureContainer container, AzureListings listings) {
             }
             return current;
         } catch (CloudException.NotFound | CloudException.PreconditionFailed e) {
-            BlobItem version = listings.previousVersions(key).stream().filter(counts)
+            BlobItem version = listings.previousVersions(key).stream()
                     .filter(item -> AzureListings.etag(item).equals(etag)).findFirst().orElseThrow(() -> e);
             return AzureBlob.read(container, key, container.blob(key).getVersionClient(version.getVersionId()));
         }
@@ -127,7 +125,7 @@ record AzureReads(AzureContainer container, AzureListings listings) {
                 return open(ref.key(), current, Optional.of(etag), range);
             } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt
                     | CloudException.Archived _) {
-                // The failure may be that of another blob, which hides a locked version.
+                // The failure may be that of another blob, which hides this version.
             }
         }
         AzureBlob blob = find(ref);

@@ -23,12 +23,12 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
     /** Succeeds if the blob is absent. */
     void delete(ExactRef ref) throws CloudException {
         String doing = container.doing("deleting", ref.key());
-        if (!(ref.generation() instanceof Generation.Tagged(String etag))) {
+        if (!(ref.generation() instanceof Generation.Tagged)) {
             throw new CloudException.Refused(doing, "blobs are named by entity tag");
         }
         try {
             // An earlier attempt may have got no further than to make it a previous version.
-            delete(reads.find(ref.key(), etag, _ -> true));
+            delete(reads.find(ref.ref()));
         } catch (CloudException.NotFound _) {
             // Deleted before.
         }
@@ -55,7 +55,7 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
         }
     }
 
-    /** Deletes the older versions of a blob, except those that were locked, which listings show. */
+    /** Deletes the older versions of a blob, except those that were locked. */
     void deleteReplaced(AzureBlob blob) throws CloudException {
         String newest = blob.properties().getVersionId();
         if (newest != null) {

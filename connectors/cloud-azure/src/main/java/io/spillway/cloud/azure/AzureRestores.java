@@ -96,16 +96,17 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
         return isUsable(copy) && end.isAfter(copy.seen()) ? new Readable.Until(end) : new Readable.Archived();
     }
 
+    /** Only the service sets the copy status, and an upload to the name removes it. */
     private static boolean isUsable(AzureBlob copy) {
-        return !copy.isArchived() && Objects.requireNonNullElse(copy.properties().getCopyStatus(),
-                CopyStatusType.SUCCESS) == CopyStatusType.SUCCESS;
+        return !copy.isArchived() && copy.properties().getCopyStatus() == CopyStatusType.SUCCESS;
     }
 
     void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         AzureBlob blob = reads.find(ref.ref());
         String doing = container.doing("rehydrating", ref.key());
         if (!blob.isArchived()) {
-            throw new CloudException.Refused(doing, "the blob is not in the Archive tier, and is read at once");
+            // An administrator may have changed its tier.
+            return;
         }
         CloudRef name = copyOf(ref.key(), blob.etag());
         BlobClient client = container.blob(name.key());
@@ -166,16 +167,20 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
     }
 
     void expire() throws CloudException {
+        Optional<CloudException> first = Optional.empty();
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         while (at.isPresent()) {
             Listing page = reads.listings().list(FOLDER, at.get(), CloudRemover.MAX_DELETES);
             for (Optional<CloudException> failure : AzureRemovals.each(page.items(), this::expire)) {
                 // A copy that has just been extended has another entity tag.
                 if (failure.isPresent() && !(failure.get() instanceof CloudException.PreconditionFailed)) {
-                    throw failure.get();
+                    first = first.or(() -> failure);
                 }
             }
             at = page.next();
+        }
+        if (first.isPresent()) {
+            throw first.get();
         }
     }
 

@@ -3,6 +3,7 @@ package io.spillway.cloud.azure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.EnumSet;
 
 import io.spillway.cloud.api.CloudArchive.Readable;
 import io.spillway.cloud.api.CloudArchive.Speed;
@@ -13,7 +14,11 @@ import io.spillway.cloud.api.CloudRemover.Removal;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.TargetCapabilities;
+import io.spillway.cloud.api.contract.CountingJournal;
 import io.spillway.cloud.api.contract.PatternSource;
+import io.spillway.cloud.api.memory.InMemoryCloudStore;
+import io.spillway.cloud.api.pair.PairedCloudStore;
 import io.spillway.cloud.api.probe.ProbeReport;
 import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.cloud.azure.fake.FakeAzure.Billed;
@@ -176,7 +181,8 @@ final class RehydrationTest extends FakeScenario {
 
         assertThat(azure.billed()).containsExactly(ORIGINAL, new Billed(PREFIX + "owner", "Hot"));
         assertThat(store().readable(marker)).isEqualTo(new Readable.Always());
-        assertThatThrownBy(() -> store().restore(marker, 1, Speed.BULK)).isInstanceOf(CloudException.Refused.class);
+        store().restore(marker, 1, Speed.BULK);
+        assertThat(azure.count(Operation.COPY_BLOB)).isZero();
     }
 
     @Test
@@ -201,6 +207,30 @@ final class RehydrationTest extends FakeScenario {
 
         assertThat(report.usable()).as("%s", report).isTrue();
         assertThat(azure.count(Operation.COPY_BLOB)).isOne();
+        assertThat(azure.billed()).containsExactly(ORIGINAL);
+    }
+
+    @Test
+    void aCopyThatWasOverwrittenIsMadeAgain() throws Exception {
+        rehydrate(1);
+        azure.overwrite(azure.billed().getFirst().name());
+        assertThat(store().readable(pack)).isEqualTo(new Readable.Archived());
+        rehydrate(1);
+        assertReadableForDays(1);
+    }
+
+    @Test
+    void aMirrorReplacesADamagedCopyInTheArchive() throws Exception {
+        delete(pack);
+        var pair = new PairedCloudStore(store(), new InMemoryCloudStore(TargetCapabilities.Versions.NONE,
+                EnumSet.allOf(PutCondition.Kind.class), time::get));
+        var source = new PatternSource(1000, 2);
+        StoredObject stored = pair.put(pack.key(), source, PutCondition.IF_ABSENT, new CountingJournal());
+        azure.deleteUnlocked();
+        put(PACK, new byte[7]);
+
+        assertThat(pair.repair(stored.ref(), source.crc32c())).isTrue();
+        assertThat(pair.stat(stored.ref().ref()).provesSameAs(stored)).isTrue();
         assertThat(azure.billed()).containsExactly(ORIGINAL);
     }
 }

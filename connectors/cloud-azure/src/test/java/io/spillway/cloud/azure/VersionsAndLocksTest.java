@@ -55,7 +55,8 @@ final class VersionsAndLocksTest extends FakeScenario {
         ExactRef pack = put(PACK, BYTES).ref();
         azure.hide(PREFIX + PACK);
         open(AzureTier.COOL);
-
+        // Shredding and the thinning of backups begin with a listing.
+        assertThat(listed()).containsExactly(pack);
         assertThat(delete(pack)).isInstanceOf(Removal.Gone.class);
         assertThat(azure.billed()).isEmpty();
     }
@@ -74,7 +75,7 @@ final class VersionsAndLocksTest extends FakeScenario {
         }
         open(AzureTier.COOL);
 
-        assertThat(listed()).isEqualTo(deleted ? List.of(pack) : List.of(other, pack));
+        assertThat(listed()).isEqualTo(List.of(other, pack));
         assertThat(read(pack.ref())).isEqualTo(BYTES);
         assertThat(read(pack.ref(), ReadRange.of(50, 10))).isEqualTo(Arrays.copyOfRange(BYTES, 50, 60));
         assertThat(store().stat(pack.ref()).provesSameAs(stored)).isTrue();
@@ -84,7 +85,7 @@ final class VersionsAndLocksTest extends FakeScenario {
 
         advance(Duration.ofSeconds(2));
         assertThat(delete(pack)).isInstanceOf(Removal.Gone.class);
-        assertThat(listed()).isEqualTo(deleted ? List.of() : List.of(other));
+        assertThat(listed()).isEqualTo(List.of(other));
         assertThat(delete(other)).isInstanceOf(Removal.Gone.class);
         assertThat(azure.billed()).isEmpty();
     }
@@ -135,5 +136,13 @@ final class VersionsAndLocksTest extends FakeScenario {
 
         assertThat(store().inspect()).extracting(TargetFinding::severity)
                 .containsOnlyOnce(TargetFinding.Severity.DANGER);
+    }
+
+    @Test
+    void versioningKeepsAPackReadableThatAnotherProgramOverwrote() throws Exception {
+        azure.enable(Setting.VERSIONING);
+        ExactRef pack = put(PACK, BYTES).ref();
+        azure.overwrite(PREFIX + PACK);
+        assertThat(read(pack.ref())).isEqualTo(BYTES);
     }
 }

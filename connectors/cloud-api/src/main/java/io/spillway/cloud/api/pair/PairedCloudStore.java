@@ -248,7 +248,8 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     /** Removes a member's copy, and every other that a repair or an old backup's pointer has left of it. */
     private static Optional<CloudException> delete(CloudStore member, CloudKey key, long length, Half half) {
         try {
-            boolean versions = member.capabilities().versions() == Versions.KEPT;
+            boolean versions = member.capabilities().versions() == Versions.KEPT
+                    || member.capabilities().locks() == Locks.OUTLIVE_THEIR_KEY;
             Optional<ExactRef> next = Optional.of(new ExactRef(key, half.generation()));
             while (next.isPresent()) {
                 ExactRef removed = next.get();
@@ -477,7 +478,16 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
             throws CloudException, IOException {
         InMemoryUploadJournal upload = new InMemoryUploadJournal();
         try {
-            return broken.put(key, copy, PutCondition.ALWAYS, upload);
+            try {
+                return broken.put(key, copy, PutCondition.ALWAYS, upload);
+            } catch (CloudException.Archived _) {
+                // The damaged copy is in an archive that takes no overwrite.
+                if (broken.delete(List.of(broken.recorded(CloudRef.newest(key)).ref()))
+                        .getFirst() instanceof Removal.Failed failed) {
+                    throw failed.reason();
+                }
+                return broken.put(key, copy, PutCondition.ALWAYS, upload);
+            }
         } catch (CloudException | IOException e) {
             Optional<UploadId> left = upload.find();
             if (left.isPresent()) {
