@@ -84,7 +84,7 @@ final class RestoreProblems {
                 + " orphans: spillway target audit " + target));
         restored.doubtful()
                 .forEach((target, buckets) -> buckets.forEach(bucket -> problems.add("objects of bucket " + bucket
-                        + " that the last audit could not read in target " + target
+                        + " whose packs are missing, or failed the last audit, in target " + target
                         + "; to name them, run spillway target audit " + target + ", then spillway object lost")));
         report.reach().lost()
                 .forEach((target, owner) -> problems
@@ -139,6 +139,8 @@ final class RestoreProblems {
                         + " and are not authenticated; if others can write there, review accounts, targets and policies"));
         report.rebuilt().containers()
                 .forEach(bucket -> bucket.protection().map(how -> protection(bucket, how)).ifPresent(notes::add));
+        restored.unchecked().forEach((target, why) -> notes.add("target " + target
+                + " was not checked for missing packs (" + why + "); run: spillway target audit " + target));
         restored.view().ifPresent(view -> notes.add(view.notice()));
         if (restored.view().isPresent()
                 && report.rebuilt().findings().stream().anyMatch(Finding.WithoutFile.class::isInstance)) {

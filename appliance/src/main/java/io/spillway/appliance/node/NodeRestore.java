@@ -9,6 +9,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.restore.Rebuilt;
@@ -62,6 +64,7 @@ import io.spillway.tier.restore.RestoreReport;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.RecoveredKeys;
 import io.spillway.tiering.status.LostObjectList;
+import io.spillway.tiering.target.PackCheck;
 import io.spillway.tiering.target.RestoreSource;
 import io.spillway.tiering.target.RestoreTargets;
 
@@ -92,11 +95,13 @@ public final class NodeRestore {
      * @param from the target that it was restored from
      * @param missingTargets that hold bytes or garbage of it, and that it has no record of
      * @param lostList the file that names every object whose bytes are gone; empty if there is none
-    * @param doubtful by target, the buckets in which its last audit could not read everything
+    * @param doubtful by target, the buckets of which it lacks a pack, or its last audit could not read one
+     * @param unchecked by target, why it is not known whether it has all packs
     */
     public record Restored(NodeIdentity identity, String from, RestoreReport report,
             List<Rebuilt.Target> missingTargets,
-            Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful, boolean paired,
+            Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful,
+            Map<String, String> unchecked, boolean paired,
             Optional<ReadOnlyView> view) {
         public Restored {
             missingTargets = List.copyOf(missingTargets);
@@ -249,7 +254,7 @@ public final class NodeRestore {
                 view.get().write(data);
             }
             return new Restored(identity, from.target().name(), report, known.missing(), lost.file(),
-                    from.hasNewEndpoint(), known.doubtful(), known.paired(), view);
+                    from.hasNewEndpoint(), known.doubtful(), known.unchecked(), known.paired(), view);
         }
     }
 
@@ -273,7 +278,8 @@ public final class NodeRestore {
         });
     }
 
-    private record Registered(List<Rebuilt.Target> missing, Map<String, List<String>> doubtful, boolean paired) {}
+    private record Registered(List<Rebuilt.Target> missing, Map<String, List<String>> doubtful,
+            Map<String, String> unchecked, boolean paired) {}
 
     /** Records the target with the epoch of its new claim, and returns what the restored node knows of its targets. */
     private Registered register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets,
@@ -295,20 +301,37 @@ public final class NodeRestore {
             }
             targets.keys().keepIn(AccountKeys.open(data, master, random, clock));
             new RestoreLosses(engine.texts(), data.resolve(NodeFolders.DIRECTORY)).publish();
-            Map<String, List<String>> doubtful = new TreeMap<>();
-            for (TargetRecord target : records.list()) {
-                Set<ContainerRef> buckets = Auditor.doubtful(engine.texts(), target);
-                doubtful.put(target.name(),
-                        report.rebuilt().containers().stream().filter(bucket -> buckets.contains(bucket.ref()))
-                                .map(bucket -> bucket.name().value()).toList());
-            }
+            PackCheck packs = targets.packCheck(report.reach());
+            Map<String, List<String>> doubtful = doubtful(engine, records, packs, report.rebuilt().containers());
             return new Registered(each(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList(), doubtful,
+                    packs.unchecked(),
                     engine.site(NamespaceName.of(name)).isPresent());
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new StartException("the restored directory cannot be used: " + e.getMessage()
                     + "; run it again", e);
         }
+    }
+
+    private static Map<String, List<String>> doubtful(DirectoryEngine engine, TargetRecords records, PackCheck packs,
+            List<Rebuilt.Container> buckets) {
+        Map<String, Set<ContainerRef>> audited = new HashMap<>();
+        records.list().forEach(target -> audited.put(target.name(), Auditor.doubtful(engine.texts(), target)));
+        Map<String, List<String>> doubtful = new TreeMap<>();
+        for (Rebuilt.Container bucket : buckets) {
+            Set<String> names = new HashSet<>();
+            audited.entrySet().stream().filter(target -> target.getValue().contains(bucket.ref()))
+                    .forEach(target -> names.add(target.getKey()));
+            try {
+                packs.lacking(engine.remoteObjects(), bucket.ref())
+                        .forEach(target -> names.addAll(TargetRecords.members(target)));
+            } catch (ObjectStoreException _) {
+                // A bucket without a usable backup is reported as such.
+            }
+            names.forEach(
+                    target -> doubtful.computeIfAbsent(target, _ -> new ArrayList<>()).add(bucket.name().value()));
+        }
+        return doubtful;
     }
 
     /** Pointers to a pair name two targets. Whoever misses one of them reads the other, and wants both again. */

@@ -73,6 +73,16 @@ class RestoreCheckTest extends DisasterScenario {
         assertThat(node.routes().engine().alarms()).isEmpty();
     }
 
+    @Test
+    void aPackThatVanishedAfterTheLastAuditIsAProblemOfRehearsalAndRestore() throws Exception {
+        node.close();
+        Files.delete(files("cold", ".pack").getFirst());
+
+        assertThat(answer(restore("cold", "--rehearse")).problems()).singleElement().asString().contains("bucket docs",
+                "missing");
+        assertThat(answer(restore("cold")).problems()).singleElement().asString().contains("bucket docs", "missing");
+    }
+
     private void auditAndCheck() throws Exception {
         var _ = node.routes().engine().auditor().ask("cold");
         await(() -> node.routes().engine().auditor().reports().getFirst().over());

@@ -24,6 +24,7 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.text.Plural;
 import io.spillway.line.pace.Ticker;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.recall.RecallJob.Amount;
@@ -224,8 +225,8 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         }
         return advance(run, job.left(asked).in(JobState.DONE, asked == 0
                 ? Optional.empty()
-                : Optional.of(asked
-                        + " objects could not be brought back; spillway status and spillway object explain tell why")));
+                : Optional.of(Plural.count(asked, "object")
+                        + " could not be brought back; spillway status and spillway object explain tell why")));
     }
 
     private static boolean advance(JobRun<RecallJob> run, RecallJob next) throws ObjectStoreException {

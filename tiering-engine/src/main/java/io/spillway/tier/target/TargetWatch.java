@@ -264,11 +264,12 @@ public final class TargetWatch {
             alarms.clear(alarm);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             missing.put(missed, new Known(subject, known.read()));
-            alarms.raise(alarm, "is missing or was replaced, so that reads of %s fail; put it back (%s), or delete that"
-                    .formatted(subject.map(found -> found.name() + "/" + found.generation().key())
-                            .map(name -> isShared(missed) ? name + " and the other objects in this pack" : name)
-                            .orElse("an object"), e.getMessage())
-                    + " object if you do not need it. Spillway keeps the pointer");
+            alarms.raise(alarm,
+                    "is missing or was replaced, so that reads of %s fail; put it back (%s), try spillway target extract, or delete that"
+                            .formatted(subject.map(found -> found.name() + "/" + found.generation().key())
+                                    .map(name -> isShared(missed) ? name + " and the other objects in this pack" : name)
+                                    .orElse("an object"), e.getMessage())
+                            + " object if you do not need it. Spillway keeps the pointer");
         } catch (CloudException e) {
             breaker.failed(target.get(), e);
         }

@@ -151,6 +151,15 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
         }
     }
 
+    /** For the targets that the restore has read. */
+    public PackCheck packCheck(RestoreReport.Reach reach) {
+        Map<String, Target> read = new HashMap<>();
+        opened.forEach((record, source) -> read.put(record.name(), source.target()));
+        read.put(named.target().name(), named().target());
+        read.keySet().removeAll(reach.unread().keySet());
+        return new PackCheck(read);
+    }
+
     public RecoveredKeys keys() {
         return keys;
     }
