@@ -7,7 +7,9 @@ tree=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/releases/$commit
 if [[ ! -e $tree/built ]]; then
     rm -rf "$tree"
     mkdir -p "$tree"
-    git -C "$(dirname "$0")/../.." archive "$commit" | tar -x -C "$tree"
+    # Its tests and Error Prone would take most of the time, and change nothing in the program.
+    git -C "$(dirname "$0")/../.." archive "$commit" | tar -x -C "$tree" --exclude='*/src/test'
+    sed -i '/<arg>-Xplugin:ErrorProne/d' "$tree/pom.xml"
     module=appliance
     if [[ -d $tree/appliance/demo ]]; then module=appliance/demo; fi
     (cd "$tree" && ./mvnw -B -q -pl "$module" -am package -Dquick -DskipTests -Dexec.skip -Denforcer.skip -Dspotless.check.skip) >&2
