@@ -3,6 +3,7 @@
 
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -46,13 +47,16 @@ class QualifyTest(unittest.TestCase):
         (self.root / "calls").write_text("")
         done = subprocess.run([self.root / ".ci/qualify", *words], env=os.environ | environment, capture_output=True, text=True, check=False)
         self.code, self.calls = done.returncode, (self.root / "calls").read_text().split()
+        self.out = done.stdout
         return {line.split()[0]: line.split()[1] for line in done.stdout.splitlines()}
 
     def test_it_goes_on_after_failures_and_succeeds_only_when_all_passed_at_this_commit(self) -> None:
         table = self.qualify(SECOND="<failure/>", SOAK="MISSED")
         self.assertEqual([table[step] for step in ("verify", "clone", "faults", "soak")], ["FAILED", "passed", "FAILED", "FAILED"])
         self.assertEqual((self.qualify("faults")["faults"], self.calls, self.code), ("passed", ["SecondIT"], 1))
-        self.qualify()
+        self.assertIn("faults: failed earlier: SecondIT#two", self.out)
+        self.assertEqual((self.qualify()["thrasher"], self.code), ("FAILED", 1))
+        self.qualify("thrasher", "fuzz", "--again")
         self.assertEqual(self.code, 0)
         self.qualify()
         self.assertEqual((self.calls, self.code), ([], 0))
@@ -62,6 +66,25 @@ class QualifyTest(unittest.TestCase):
     def test_an_interrupted_profile_resumes_after_its_last_class(self) -> None:
         self.assertEqual(self.qualify("faults", BETWEEN="kill $PPID; exit 1")["faults"], "unfinished")
         self.assertEqual((self.qualify("faults")["faults"], self.calls), ("passed", ["SecondIT"]))
+
+    def test_a_hangup_interrupts_and_what_was_to_be_repeated_stays_due(self) -> None:
+        self.addCleanup(signal.signal, signal.SIGHUP, signal.signal(signal.SIGHUP, signal.SIG_DFL))
+        self.qualify("sso", "programs")
+        table = self.qualify("sso", "programs", "--again", BETWEEN="kill -HUP $PPID; exit 1")
+        self.assertEqual((table["sso"], table["programs"]), ("unfinished", "not"))
+
+    def test_every_tagged_class_must_run_and_an_ordered_one_runs_whole(self) -> None:
+        sources = self.root / "module/src/test/java"
+        sources.mkdir(parents=True)
+        (sources / "LoginIT.java").write_text('@Tag("sso") class LoginIT {}')
+        (sources / "StoryIT.java").write_text('@TestMethodOrder class StoryIT {\n    @Tag("faults") void last() {} }')
+        self.commit()
+        table = self.qualify("sso", "faults", "faults-ordered", BEFORE='echo "$*" >>calls')
+        self.assertEqual([table[step] for step in ("sso", "faults", "faults-ordered")], ["INCOMPLETE", "passed", "INCOMPLETE"])
+        self.assertLessEqual({"-Dit.test=*IT,!StoryIT", "-Dit.test=StoryIT"}, set(self.calls))
+
+    def test_the_profile_faults_may_not_defer_a_test(self) -> None:
+        self.assertEqual(self.qualify("faults", SECOND="<skipped message='isTriedWhole is false'/>")["faults"], "INCOMPLETE")
 
     def test_a_step_passes_only_if_its_tests_ran(self) -> None:
         for name, value, verdict in [("SECOND", "<skipped message='isTriedWhole is false'/>", "passed"),
