@@ -44,14 +44,14 @@ public class RecallController {
         if (wanted.prefix() != null && wanted.key() == null) {
             return page(bucket, wanted.prefix(), wanted);
         }
-        return answer(
-                recalls.recall(bucket, Parameter.read(ObjectKey::new, wanted.key()), Parameter.stay(wanted.stays()),
-                        UUID.randomUUID().toString(), RecallJobController.speed(wanted.speed())));
-    }
-
-    private static RecallAnswer answer(Answer answer) {
+        ObjectKey key = Parameter.read(ObjectKey::new, wanted.key());
+        Optional<Instant> stays = Parameter.stay(wanted.stays());
+        var speed = RecallJobController.speed(wanted.speed());
+        Optional<String> failure = recalls.failure(bucket, key);
+        Answer answer = recalls.recall(bucket, key, stays, UUID.randomUUID().toString(), speed);
         return new RecallAnswer(count(answer == Answer.LOCAL), count(answer == Answer.PLANNED),
-                count(answer == Answer.BUSY), count(answer == Answer.LOST), null);
+                count(answer == Answer.BUSY), count(answer == Answer.LOST), null,
+                failure.filter(_ -> answer == Answer.PLANNED).orElse(null));
     }
 
     private RecallAnswer page(ContainerName bucket, String prefix, Wanted wanted) throws ObjectStoreException {
@@ -71,7 +71,7 @@ public class RecallController {
         return new RecallAnswer(Collections.frequency(answers, Answer.LOCAL),
                 Collections.frequency(answers, Answer.PLANNED),
                 Collections.frequency(answers, Answer.BUSY), Collections.frequency(answers, Answer.LOST),
-                keys.size() < Recalls.PAGE ? null : keys.getLast().value());
+                keys.size() < Recalls.PAGE ? null : keys.getLast().value(), null);
     }
 
     private static long count(boolean is) {

@@ -643,7 +643,8 @@ class TierRoutesTest {
         }
 
         assertThat(run.rules().get(1).states()).containsExactly(Map.entry("released", 2L));
-        assertThat(recall(Map.of("bucket", "raw-1", "prefix", "film"))).isEqualTo(new RecallAnswer(0, 1, 0, 0, null));
+        assertThat(recall(Map.of("bucket", "raw-1", "prefix", "film")))
+                .isEqualTo(new RecallAnswer(0, 1, 0, 0, null, null));
         assertThatExceptionOfType(RefusedException.class)
                 .isThrownBy(() -> client.post("/v1/policies/runs",
                         Map.of("text", POLICY.replace("tier: cold", "expire: {}"), "dryRun", false)))

@@ -113,6 +113,16 @@ class TieredObjectCommandsTest {
     }
 
     @Test
+    void aRecallFromAMissingPackEndsWithTheCause() throws Exception {
+        tiered("missing");
+        Files.delete(pack("missing"));
+
+        CommandRun failed = CommandRun.of("recall", "missing/a", "--wait", "--timeout", "3m", "--data", folder);
+        assertThat(failed.code()).isOne();
+        assertThat(failed.err().replaceAll("\\s+", " ")).contains("recall failed", "target missing", "object explain");
+    }
+
+    @Test
     void aStayForGoodLastsUntilSomebodyNamesAnotherOne() throws Exception {
         tiered("kept");
         spillway("recall", "kept/a", "--stay", "forever", "--wait");

@@ -139,7 +139,8 @@ public final class RecallCommand extends ClientCommand {
         Waiting.Question<RecallAnswer> question = () -> client.call(RecallCalls.recallObject(request));
         RecallAnswer asked = ask(question);
         RecallAnswer result = waiting.wanted()
-                ? Waiting.until(now -> now.planned() + now.busy() == 0, waiting.end(), asked, question,
+                ? Waiting.until(now -> now.planned() + now.busy() == 0, waiting.end(), asked,
+                        () -> unlessFailed(question.ask()),
                         now -> now.busy() > 0 ? "it waits for another move to end" : "it is on its way",
                         new ActivityWatch(client, RecallCommand::isSingle),
                         err())
@@ -151,6 +152,14 @@ public final class RecallCommand extends ClientCommand {
                 ? new ActivityWatch(client, one -> isSingle(one) && one.running() && one.objects() == 1).summary()
                 : ""));
         return result.busy() + result.lost() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
+    }
+
+    private RecallAnswer unlessFailed(RecallAnswer result) throws RefusedException {
+        if (result.lastFailure() != null) {
+            throw new RefusedException("the recall failed: " + result.lastFailure()
+                    + "; one more attempt has begun, see: spillway object explain " + Shell.quote(what));
+        }
+        return result;
     }
 
     /** Recalls of single objects from one target share a meter. */
@@ -187,6 +196,9 @@ public final class RecallCommand extends ClientCommand {
         }
         if (result.lost() > 0) {
             return "its data was lost with the former node; put the object again, or delete it%n".formatted();
+        }
+        if (result.lastFailure() != null) {
+            return "the recall has started again; the last attempt failed: %s%n".formatted(result.lastFailure());
         }
         return result.busy() > 0
                 ? "another move of it is under way; ask again%n".formatted()

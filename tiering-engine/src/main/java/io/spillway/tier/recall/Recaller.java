@@ -52,6 +52,8 @@ import org.slf4j.LoggerFactory;
  * planned anew.
  */
 public final class Recaller {
+    static final String CANCELLED = "the recall was cancelled";
+    private static final String CUT_SHORT = "cut short while its bytes were brought back";
     private static final Logger LOG = LoggerFactory.getLogger(Recaller.class);
     /** Objects of one load. Each takes four log entries, which concurrent ones sync together. */
     private static final int AT_ONCE = Lane.MAX_STREAMS / 2;
@@ -167,6 +169,13 @@ public final class Recaller {
                 : fetched;
     }
 
+    /** Why a recall was given up, unless it was only interrupted or cancelled. */
+    public static Optional<String> failure(Intent intent) {
+        return intent.movement() instanceof Intent.Movement.Recall
+                && intent.state() instanceof TransitionState.Abandoned(String reason)
+                && !List.of(CUT_SHORT, CANCELLED).contains(reason) ? Optional.of(reason) : Optional.empty();
+    }
+
     /** Asks at this speed for the restore that the version needs, if it needs one. What fails here is asked again later. */
     void hurry(ContainerRef container, Generation version, Speed speed) {
         try {
@@ -199,8 +208,7 @@ public final class Recaller {
     }
 
     private Progress again(Intent intent, Fetching cutShort) throws ObjectStoreException {
-        String reason = "cut short while its bytes were brought back";
-        Progress over = advance(Step.ABANDON, intent, cutShort.abandon(reason));
+        Progress over = advance(Step.ABANDON, intent, cutShort.abandon(CUT_SHORT));
         journal.plan(intent.container(), intent.generation(), intent.cause(), intent.movement());
         return over;
     }

@@ -92,7 +92,7 @@ public final class RequestedRecalls {
         return each(job, intent -> {
             if (intent.state() instanceof Abandonable state
                     && journal.advance(Step.ABANDON, intent,
-                            state.abandon("the recall was cancelled")) instanceof Transitions.Advance.Advanced
+                            state.abandon(Recaller.CANCELLED)) instanceof Transitions.Advance.Advanced
                     && job.stays().equals(Transitions.FOREVER)) {
                 // It remains in its target, where no rule could ever move or delete it.
                 transitions.stay(intent.container(), List.of(intent.generation()), clock.instant());

@@ -32,6 +32,7 @@ import io.spillway.tier.recall.RecallJob;
 import io.spillway.tier.recall.RecallJob.Amount;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests.Answer;
+import io.spillway.tier.recall.Recaller;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.target.LineSpeeds;
 import io.spillway.tiering.target.TargetRateLimit;
@@ -93,6 +94,17 @@ public final class Recalls {
             throw new ObjectStoreException.NoSuchKey(bucket, key);
         }
         return answer;
+    }
+
+    /** Why the object's last move was given up, if that was a recall. */
+    public Optional<String> failure(ContainerName bucket, ObjectKey key) throws ObjectStoreException {
+        ContainerRef container = bucket(bucket).ref();
+        Optional<Candidate> candidate = candidates.current(container, key);
+        if (candidate.isEmpty()) {
+            return Optional.empty();
+        }
+        return transitions.latest(container, candidate.get().generation())
+                .flatMap(Recaller::failure);
     }
 
     /** The next keys that begin with the prefix; fewer than {@link #PAGE} are the last. */
