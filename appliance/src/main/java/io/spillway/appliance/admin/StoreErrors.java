@@ -42,6 +42,7 @@ import io.spillway.cluster.api.object.ObjectStoreException.UnknownStoragePolicy;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongClaim;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongLength;
 import io.spillway.cluster.api.object.ObjectStoreException.WrongVersioning;
+import io.spillway.cluster.api.registry.ChangeFailedException;
 import io.spillway.functions.api.FunctionException;
 import io.spillway.notifications.WebhookException;
 import io.spillway.tiering.TierException;
@@ -92,6 +93,12 @@ class StoreErrors {
     @Error(global = true)
     HttpResponse<ErrorAnswer> answer(JobRefusedException e) {
         return HttpResponse.<ErrorAnswer>status(HttpStatus.CONFLICT)
+                .body(new ErrorAnswer(String.valueOf(e.getMessage())));
+    }
+
+    @Error(global = true)
+    HttpResponse<ErrorAnswer> answer(ChangeFailedException e) {
+        return HttpResponse.<ErrorAnswer>status(HttpStatus.SERVICE_UNAVAILABLE)
                 .body(new ErrorAnswer(String.valueOf(e.getMessage())));
     }
 }

@@ -83,6 +83,16 @@ class AuditTest {
     }
 
     @Test
+    void aChangeThatTheDirectoryCannotConfirmIsUnavailableAndRecorded() throws Exception {
+        try (Logs _ = logs()) {
+            tier.engine().close();
+            assertThat(send("POST", "/v1/keys", OWNER, "{\"account\":\"late\"}")).isEqualTo(503);
+        }
+
+        assertThat(folder.resolve("logs/audit.log")).content().contains("status=503");
+    }
+
+    @Test
     void aDeedOnAPageHasTheAddressOfTheBrowserAndNobodyCanSayAnother() throws Exception {
         try (Logs _ = logs();
                 HttpClient browser = HttpClient.newBuilder().localAddress(InetAddress.ofLiteral("127.0.0.2")).build()) {

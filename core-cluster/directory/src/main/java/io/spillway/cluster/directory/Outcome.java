@@ -9,6 +9,7 @@ import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.ChangeFailedException;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
@@ -120,7 +121,7 @@ public sealed interface Outcome {
      * @param thing its kind and name
      * @param done what was to be done to it: {@code changed}
      * @throws IllegalArgumentException if this cannot be done as long as the thing is as it is
-     * @throws IllegalStateException if it can be tried again
+     * @throws ChangeFailedException if it can be tried again
      */
     default Applied appliedTo(String thing, String done) {
         return switch (this) {
@@ -129,11 +130,11 @@ public sealed interface Outcome {
                 String message = thing + " was not " + done + ": " + refusal.reason();
                 throw switch (refusal) {
                     case Refusal.Busy _,Refusal.NoRoom _,Refusal.Damaged _,Refusal.Defect _ ->
-                        new IllegalStateException(message);
+                        new ChangeFailedException(message);
                     case Refusal _ -> new IllegalArgumentException(message);
                 };
             }
-            case Unknown(String reason) -> throw new IllegalStateException("it is not known whether " + thing + " was "
+            case Unknown(String reason) -> throw new ChangeFailedException("it is not known whether " + thing + " was "
                     + done + "; look at it, and try again if it was not (" + reason + ")");
         };
     }
