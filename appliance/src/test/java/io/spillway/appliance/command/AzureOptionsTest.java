@@ -38,6 +38,7 @@ class AzureOptionsTest {
             AccountName=acme;AccountKey=<key>^ | connection_string=AccountName=acme;AccountKey=<key>
             {"connectionString": "AccountName=acme;AccountKey=<key>"} | connection_string=AccountName=acme;AccountKey=<key>
             export AZURE_STORAGE_CONNECTION_STRING="AccountName=a;AccountKey=b" | connection_string=AccountName=a;AccountKey=b
+            AccountName=acme;^AccountKey=<key>;^ EndpointSuffix=x | connection_string=AccountName=acme;AccountKey=<key>;EndpointSuffix=x
             <key> | account_key=<key>
             [{"keyName": "key1", "value": "<key>"}, {"keyName": "key2", "value": "x"}] | account_key=<key>
             AZURE_STORAGE_ACCOUNT=acme^AZURE_STORAGE_KEY='<key>'^AWS_ACCESS_KEY_ID=a^URL=b | account_name=acme^account_key=<key>

@@ -61,9 +61,9 @@ final class CredentialsSyntax {
     private static List<Profile> ini(List<String> lines) {
         String remedy = "add the line %s = ...";
         List<Profile> profiles = new ArrayList<>(List.of(new Profile("", remedy)));
-        if (lines.size() == 1) {
-            // It may be a value without a name, such as a connection string.
-            profiles.getFirst().fields().put("", bare(lines.getFirst()));
+        if (!lines.isEmpty() && lines.stream().limit(lines.size() - 1L).allMatch(line -> line.endsWith(";"))) {
+            // It may be a value without a name, such as a connection string, which manuals break after each semicolon.
+            profiles.getFirst().fields().put("", bare(String.join("", lines)));
         }
         for (String line : lines) {
             Matcher section = SECTION.matcher(line);
