@@ -53,7 +53,11 @@ enum SoakGauge {
 
     /** Compares the medians of the last two quarters. */
     boolean levelsOff(List<Double> months) {
-        double growth = this == TARGET_BACKUPS_MIB ? MAX_BACKUP_GROWTH : MAX_GROWTH;
+        double growth = switch (this) {
+            case THREADS, DESCRIPTORS -> 1;
+            case TARGET_BACKUPS_MIB -> MAX_BACKUP_GROWTH;
+            default -> MAX_GROWTH;
+        };
         return median(months, months.size()) <= growth * median(months, months.size() - QUARTER) + noise;
     }
 

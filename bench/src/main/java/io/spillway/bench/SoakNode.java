@@ -121,6 +121,16 @@ record SoakNode(Appliance appliance, Launcher commands, Path folder, SteppedCloc
         awaitIdleCollector();
     }
 
+    void requireCleanAudit() throws IOException, InterruptedException {
+        Instant asked = clock.current().instant();
+        post("/v1/target-audits", Map.of("target", "cold"));
+        JsonNode audit = await("the audit", () -> JSON.readTree(appliance.get("/v1/target-audits")).required(0),
+                answer -> answer.path("state").asText().equals("done")
+                        && Instant.parse(answer.required("ended").asText()).isAfter(asked));
+        require(audit.required("objects").asLong() > 0 && audit.requiredAt("/unowned/objects").asLong() == 0
+                && audit.path("troubles").isEmpty(), "the audit found problems: " + audit);
+    }
+
     void awaitMetric(String name, long expected) throws IOException, InterruptedException {
         await(name + " to be " + expected,
                 () -> appliance.get("/metrics").lines().filter(line -> line.startsWith(name + " "))

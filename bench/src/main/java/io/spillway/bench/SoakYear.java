@@ -111,9 +111,7 @@ final class SoakYear {
         long left = SoakNode.bytes(node.packs().stream());
         require(left < COMPACTED * clientWrites * BODY.size(),
                 "all files have expired, but packs still have " + left + " bytes, more than the client explains");
-        for (String metric : List.of("spillway_target_unowned_objects", "spillway_target_unproven_objects")) {
-            require(node.appliance().metric(metric) == 0, metric + " is not 0");
-        }
+        node.requireCleanAudit();
     }
 
     private void work() throws IOException, InterruptedException {

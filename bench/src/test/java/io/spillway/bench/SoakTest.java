@@ -37,4 +37,10 @@ class SoakTest {
     void neitherEarlyGrowthNorOneSpikeDoes() {
         assertThat(judged(month -> month == 12 ? 500 : 20 * Math.min(month, 5)).errors()).isZero();
     }
+
+    @Test
+    void aLargeBaselineHidesNoLeakOfDescriptors() {
+        assertThat(SoakGauge.DESCRIPTORS
+                .levelsOff(IntStream.rangeClosed(1, 12).mapToObj(month -> 250.0 + 3 * month).toList())).isFalse();
+    }
 }
