@@ -8,7 +8,7 @@ prefix=$PWD/installed
 mkdir "$target"
 export PATH=$PATH:$prefix/usr/bin:$prefix/usr/sbin
 libraries=$prefix/usr/lib/$(uname -m)-linux-gnu
-export LD_LIBRARY_PATH=$libraries:$libraries/samba:$libraries/ceph
+export LD_LIBRARY_PATH=$libraries:$libraries/samba:$libraries/ceph:$prefix/lib/${libraries##*/}
 
 mkdir -p source/deep/er source/empty
 for i in {1..20}; do head -c $((i * i * 100)) /dev/urandom >"source/deep/file $i"; done

@@ -44,7 +44,8 @@ class FirstDayPagesIT {
             page.fill("[name=storage]", "1024");
             console.screenshot("prices");
             ui.button("Save prices").click();
-            ui.shows("$12");
+            // The rule's own cost. The total also has the backups.
+            ui.shows("12.00");
             ui.shows("The first bar is cut short: 9 MiB");
             console.screenshot("bill");
             cli.done("policy apply --yes",
