@@ -40,7 +40,7 @@ public final class TargetProbeCommand extends ClientCommand {
     private String name = "";
 
     @Option(names = "--full", description = "Test every kind of request that Spillway uses, and write a report: multipart uploads, conditions,"
-            + " restores and object lock too. It sends and fetches 32 MiB on S3 and 100 MB on B2, for a few cents at most.")
+            + " restores and object lock too. It sends and fetches about 32 MiB, for a few cents at most.")
     private boolean full;
 
     @Option(names = "--line", description = "Measure the round trip and the upload and download rates, which plans then use. "

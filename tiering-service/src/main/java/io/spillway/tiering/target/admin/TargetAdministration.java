@@ -58,7 +58,7 @@ import io.spillway.tiering.target.TargetRequest;
 
 /** Adding and looking at targets. Two operators who add at once are told apart by the records and the owner's marker. */
 public final class TargetAdministration {
-    private static final String VERSIONS = "turn on the versioning of the S3 bucket, take one of B2, or leave out --layout native";
+    private static final String VERSIONS = "only S3 and B2 qualify: turn on the versioning of the S3 bucket, or leave out --layout native";
     /** Its owner was asked for when the probe began, so the name comes soon or not at all. */
     private static final Duration OWNER = Duration.ofSeconds(5);
 
