@@ -98,6 +98,9 @@ public final class LoopDisk implements AutoCloseable {
     private void unmount() throws IOException, InterruptedException {
         run(List.of("umount", mountPoint.toString()));
         mounted = false;
+        // Another test's mount namespace may have copied the mount, and would keep the dead file system. Removal detaches all copies.
+        Files.delete(mountPoint);
+        Files.createDirectory(mountPoint);
     }
 
     @Override

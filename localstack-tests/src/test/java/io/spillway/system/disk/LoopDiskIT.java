@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,22 @@ class LoopDiskIT {
 
             assertThat(Files.readString(synced)).isEqualTo("bytes");
             assertThat(Files.exists(notSynced)).isFalse();
+        }
+    }
+
+    @Test
+    void aDiskComesBackWhileAnotherMountNamespaceExists() throws Exception {
+        try (LoopDisk disk = LoopDisk.make(LoopDisk.Kind.EXT4, folder, 64L << 20)) {
+            Process other = new ProcessBuilder("unshare", "--mount", "sh", "-c", "echo ready; exec cat").start();
+            try {
+                assertThat(other.inputReader().readLine()).isEqualTo("ready");
+                disk.cutPower();
+                disk.mountAgain();
+
+                assertThat(Files.writeString(disk.mountPoint().resolve("later"), "bytes")).hasContent("bytes");
+            } finally {
+                other.destroy();
+            }
         }
     }
 
