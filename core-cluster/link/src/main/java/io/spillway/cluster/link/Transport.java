@@ -80,6 +80,8 @@ final class Transport {
         SslHandler handler = tls.newHandler(BUFFERS);
         // Encrypts each buffer as it is. Joining a block with its HTTP framing would copy it, twice if the buffer has to grow.
         handler.setWrapDataSize(0);
+        // Each end sets its own limit. With Netty's ten seconds, a server would hang up on a caller that is still waiting.
+        handler.setHandshakeTimeoutMillis(0);
         channel.pipeline().addLast(handler);
         return handler;
     }

@@ -102,6 +102,17 @@ class NodeLinkTest {
         }
     }
 
+    /** A node that has just started on a busy machine may need more than Netty's ten seconds. */
+    @Test
+    void aSlowHandshakeIsAwaited() throws Exception {
+        try (Socket slow = jdkTls().getSocketFactory().createSocket(address.host(), address.port())) {
+            Thread.sleep(Duration.ofSeconds(11));
+            slow.getOutputStream().write("GET /who HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+
+            assertThat(slow.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+        }
+    }
+
     /** Each would hold a file and some memory. */
     @Test
     void ofThoseWithoutACertificateOnlyTheLatestMayStay() throws IOException {
