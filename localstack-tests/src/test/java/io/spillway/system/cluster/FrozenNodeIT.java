@@ -3,10 +3,12 @@ package io.spillway.system.cluster;
 import java.nio.file.Path;
 import java.time.Duration;
 
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.crash.Rounds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** A node that stands still, as a halted machine or a hung disk has it, keeps its connections, and may believe that it leads still. */
 @Tag("faults")
@@ -33,7 +35,7 @@ class FrozenNodeIT {
 
             nodes.node(victim).wake();
 
-            before.audit(victim);
+            Poll.awaitThat("the woken node to catch up", Duration.ofMinutes(5), () -> answers(before, victim));
             try (Clients woken = Clients.start(nodes, victim, round + "-woken")) {
                 woken.awaitMore();
                 woken.stopWithoutErrors();
@@ -49,6 +51,21 @@ class FrozenNodeIT {
                 once.audit();
                 nodes.awaitEqualFiles();
             }
+        }
+    }
+
+    /** A node that is behind may refuse. An old answer fails the test at once. */
+    private static boolean answers(Clients clients, int node) {
+        try {
+            clients.audit(node);
+            return true;
+        } catch (S3Exception e) {
+            if (e.statusCode() != 503) {
+                throw e;
+            }
+            return false;
+        } catch (Exception e) {
+            throw new AssertionError(e);
         }
     }
 

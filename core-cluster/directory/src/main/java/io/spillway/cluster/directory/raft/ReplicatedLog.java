@@ -402,7 +402,7 @@ public final class ReplicatedLog implements AutoCloseable {
             Thread.currentThread().interrupt();
             last = e;
         }
-        throw new ProposalOutcomeUnknown("this node cannot reach a quorum", last);
+        throw new ProposalOutcomeUnknown("this node cannot reach a quorum, or is still catching up with it", last);
     }
 
     private CompletableFuture<RaftClientReply> askWhatIsCurrent() {
