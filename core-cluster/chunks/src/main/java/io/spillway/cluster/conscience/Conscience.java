@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class Conscience {
     /** The best score. */
     public static final int MAX = 100;
+    /** The state of another node's volume while that node is silent. */
+    public static final VolumeStatus.State SILENT = new VolumeStatus.State.Fenced("its node does not answer");
     /** A volume's file system is asked at most this often, since every write asks for scores. */
     private static final Duration FRESH = Duration.ofSeconds(1);
     private static final int MOST_DOUBTS = 1000;
@@ -153,6 +155,12 @@ public final class Conscience {
     /** Whether a node does not answer, or has not answered yet since this one was started, and may do so in a moment. */
     public boolean missesNode() {
         return nodes.values().stream().anyMatch(node -> !node.isAway && (!node.answers || node.facts.isEmpty()));
+    }
+
+    /** Whether a node has just fallen silent. Its volumes show that before {@link #others} reports it. */
+    public boolean hasJustLostNode() {
+        return scores().stream()
+                .anyMatch(score -> score.status().state().equals(SILENT) && reaches(score.volume().node()));
     }
 
     /** Whether a node has answered in the last seconds, or is not known here. */

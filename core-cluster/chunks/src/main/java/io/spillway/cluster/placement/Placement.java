@@ -56,7 +56,7 @@ public final class Placement {
         boolean apart = conscience.nodes() > 1;
         int least = apart ? policy.security().least() : wanted;
         if (places.chosen.size() < least) {
-            if (conscience.missesNode()) {
+            if (conscience.hasJustLostNode() || conscience.missesNode()) {
                 throw new ObjectStoreException.Unavailable(
                         policy + " needs " + least + " writable nodes, and one does not answer now",
                         RETRY_AFTER);

@@ -132,6 +132,10 @@ class PlacementTest {
                 new OtherNode(Optional.empty(), 0, true, false)));
         assertThatThrownBy(() -> placement.place(TWO, Set.of())).as("this node has just begun")
                 .isInstanceOf(ObjectStoreException.Unavailable.class);
+        other.become(Conscience.SILENT);
+        conscience.others(List.of(other), Map.of(own.node(), here, other.node(), here));
+        assertThatThrownBy(() -> placement.place(TWO, Set.of())).as("only its volume shows the silence so far")
+                .isInstanceOf(ObjectStoreException.Unavailable.class);
         conscience.others(List.of(other), Map.of(own.node(), here, other.node(),
                 new OtherNode(Optional.of(NodeFacts.NOTHING), 0, false, true)));
         assertThatThrownBy(() -> placement.place(TWO, Set.of()))

@@ -301,7 +301,7 @@ public final class OtherNodes implements AutoCloseable {
                 return new VolumeStatus(id, new VolumeStatus.State.Fenced("its node no longer has it"), 0, 0);
             }
             return isSilent(SILENCE)
-                    ? new VolumeStatus(id, new VolumeStatus.State.Fenced("its node does not answer"),
+                    ? new VolumeStatus(id, Conscience.SILENT,
                             last.totalBytes(), last.freeBytes())
                     : last;
         }
