@@ -101,6 +101,11 @@ public final class IntentJournal {
         return planned;
     }
 
+    /** The version's open intent. */
+    public Optional<Intent> open(ContainerRef container, Generation version) throws ObjectStoreException {
+        return transitions.latest(container, version).filter(intent -> intent.state() instanceof TransitionState.Open);
+    }
+
     private List<Intent> planSome(ContainerRef container, List<Generation> versions, Cause cause, Movement movement)
             throws ObjectStoreException {
         // Ascending, so that neighbours are met as neighbours.

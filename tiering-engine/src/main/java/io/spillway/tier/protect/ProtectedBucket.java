@@ -308,12 +308,25 @@ public final class ProtectedBucket {
         for (Standing standing : List.of(Standing.HELD, Standing.LOST)) {
             mark(sorted, standing);
         }
-        List<Generation> waiting = sorted.getOrDefault(Standing.WAITING, List.of()).stream()
-                .filter(queued -> !queued.version().intended()).map(queued -> queued.version().generation()).toList();
+        List<Generation> waiting = new ArrayList<>();
+        for (Queued queued : sorted.getOrDefault(Standing.WAITING, List.of())) {
+            if (!queued.version().intended() || waitsForWindow(queued.version().generation())) {
+                waiting.add(queued.version().generation());
+            }
+        }
         return waiting.isEmpty()
                 ? List.of()
                 : ports.journal().plan(ref(), waiting, cause,
                         Movement.Tier.copy(target.name(), target.fingerprint(), target.storageClass()));
+    }
+
+    /** The copy replaces such a move, which would hold the recovery point back until its window opens. */
+    private boolean waitsForWindow(Generation version) throws ObjectStoreException {
+        return ports.journal().open(ref(), version)
+                .filter(move -> move.state() instanceof TransitionState.Planned
+                        && move.cause() instanceof Cause.ByRule rule && ports.policies().newest(rule.policy())
+                                .filter(its -> !its.policy().window().isOpen(ports.clock().instant())).isPresent())
+                .isPresent();
     }
 
     private Map<Standing, List<Queued>> sort(List<Queued> page) throws ObjectStoreException {

@@ -63,6 +63,7 @@ public final class PolicyRun {
     private final Spending.Allowance allowance;
     private final Expirer expirer;
     private final StoragePolicyChanges stored;
+    private final MovePlanner planner;
     private final Map<String, RuleTally> rules = new LinkedHashMap<>();
     private final Set<Problem> problems = new LinkedHashSet<>();
     private long containers;
@@ -88,6 +89,7 @@ public final class PolicyRun {
         this.allowance = allowance;
         this.expirer = expirer;
         this.stored = new StoragePolicyChanges(journal, expirer::isInForce);
+        this.planner = new MovePlanner(journal, course, request.policy().policy().protect().target().isPresent());
         for (Rule rule : request.policy().policy().rules()) {
             rules.put(rule.name(), new RuleTally(rule.name()));
         }
@@ -185,6 +187,7 @@ public final class PolicyRun {
             found.clear();
             emptied.clear();
             folders.prefetch(page.get());
+            planner.beginPage(container.ref(), page.get());
             List<Wanted> wanted = new ArrayList<>();
             for (Candidate candidate : page.get()) {
                 object(folders.of(candidate), candidate).ifPresent(wanted::add);
@@ -202,7 +205,9 @@ public final class PolicyRun {
         Optional<List<Placed>> page = walk.next(OBJECTS);
         while (page.isPresent() && course.goesOn()) {
             List<Wanted> wanted = new ArrayList<>();
-            folders.prefetch(page.get().stream().map(Placed::version).toList());
+            List<Candidate> versions = page.get().stream().map(Placed::version).toList();
+            folders.prefetch(versions);
+            planner.beginPage(container.ref(), versions);
             for (Placed old : page.get()) {
                 objects++;
                 object(folders.of(old.version()).withPlace(old.place()), old.version())
@@ -264,8 +269,13 @@ public final class PolicyRun {
                     .add(wanted.generation());
         }
         for (Map.Entry<Way, List<Generation>> way : ways.entrySet()) {
-            way.getKey().tally().planned(journal
-                    .plan(container, way.getValue(), way.getKey().cause(), way.getKey().movement()).size());
+            var count = planner.plan(container, way.getValue(), way.getKey().cause(), way.getKey().movement());
+            way.getKey().tally().planned(count.planned());
+            if (count.deferred() > 0) {
+                owing = true;
+                problems.add(new Problem(Problem.Kind.WAITS,
+                        "some due objects are still being copied for protection; the next run moves them"));
+            }
         }
     }
 
@@ -364,7 +374,7 @@ public final class PolicyRun {
             case Action.Tier tier -> tier(candidate, tier, makesRoom(verdict.rule()));
             case Action.Recall _ -> candidate.tieredTo().map(Movement.Recall::new);
         };
-        if (movement.isEmpty() || candidate.intended()) {
+        if (movement.isEmpty() || planner.isMoving(candidate)) {
             return Optional.empty();
         }
         RuleTally tally = tally(verdict.rule());

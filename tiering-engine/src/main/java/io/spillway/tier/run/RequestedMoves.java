@@ -45,11 +45,13 @@ public record RequestedMoves(Candidates candidates, Transitions transitions, Int
         Candidate candidate = found.get();
         if (candidate.intended()) {
             if (transitions.latest(container.ref(), candidate.generation()).map(Intent::movement)
-                    .filter(open -> open instanceof Movement.Tier tier && tier.target().equals(target)).isPresent()) {
+                    .filter(open -> open instanceof Movement.Tier tier && !tier.copies()
+                            && tier.target().equals(target))
+                    .isPresent()) {
                 return;
             }
             throw new ObjectStoreException.Unavailable(
-                    "the object is being moved, and can get another storage class when that is over", RETRY);
+                    "the object is being moved or copied, and can get another storage class when that is over", RETRY);
         }
         Target open = targets.find(target).filter(_ -> targets.evacuation(target).isEmpty()).orElse(null);
         if (open == null) {
