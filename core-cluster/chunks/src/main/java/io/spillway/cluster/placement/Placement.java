@@ -56,7 +56,7 @@ public final class Placement {
         boolean apart = conscience.nodes() > 1;
         int least = apart ? policy.security().least() : wanted;
         if (places.chosen.size() < least) {
-            if (conscience.hasJustLostNode() || conscience.missesNode()) {
+            if (conscience.hasJustLostNode() || conscience.missesNode() || hasFailedUnnoticed(avoided)) {
                 throw new ObjectStoreException.Unavailable(
                         policy + " needs " + least + " writable nodes, and one does not answer now",
                         RETRY_AFTER);
@@ -70,6 +70,12 @@ public final class Placement {
                     + (policy.spread().isPresent() ? "; cluster.location says where a node is" : ""));
         }
         return places.volumesFrom(0);
+    }
+
+    /** Whether a write has failed on another node's volume whose last report was good. The next report will give the cause. */
+    private boolean hasFailedUnnoticed(Set<VolumeId> avoided) {
+        return avoided.stream().flatMap(volume -> conscience.scoreOf(volume).stream())
+                .anyMatch(score -> score.score() > 0 && !conscience.own().contains(score.volume()));
     }
 
     /** As many volumes as the policy wants, or as many as qualify. */

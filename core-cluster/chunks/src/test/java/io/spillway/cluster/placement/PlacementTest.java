@@ -132,6 +132,9 @@ class PlacementTest {
                 new OtherNode(Optional.empty(), 0, true, false)));
         assertThatThrownBy(() -> placement.place(TWO, Set.of())).as("this node has just begun")
                 .isInstanceOf(ObjectStoreException.Unavailable.class);
+        conscience.others(List.of(other), Map.of(own.node(), here, other.node(), here));
+        assertThatThrownBy(() -> placement.place(TWO, Set.of(other.id()))).as("only this write has noticed")
+                .isInstanceOf(ObjectStoreException.Unavailable.class);
         other.become(Conscience.SILENT);
         conscience.others(List.of(other), Map.of(own.node(), here, other.node(), here));
         assertThatThrownBy(() -> placement.place(TWO, Set.of())).as("only its volume shows the silence so far")
