@@ -86,6 +86,19 @@ public final class AcknowledgedWrites {
      */
     public List<String> audit(Reader reader, Lister lister) throws Exception {
         List<String> wrong = new ArrayList<>();
+        try {
+            audit(reader, lister, wrong);
+        } catch (Exception e) {
+            if (wrong.isEmpty()) {
+                throw e;
+            }
+            // A caller that retries errors must still see the wrong answers before this one.
+            wrong.add("the audit then ended with " + e);
+        }
+        return wrong;
+    }
+
+    private void audit(Reader reader, Lister lister, List<String> wrong) throws Exception {
         List<String> present = new ArrayList<>();
         for (Map.Entry<String, History> entry : histories.entrySet()) {
             Optional<byte[]> found = reader.read(entry.getKey());
@@ -98,7 +111,6 @@ public final class AcknowledgedWrites {
                     + " can be read; only listed: " + without(listed, present) + ", only readable: "
                     + without(present, listed));
         }
-        return wrong;
     }
 
     private static String describe(Optional<byte[]> found) {
