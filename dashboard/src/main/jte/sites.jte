@@ -21,6 +21,7 @@
 <label>Name of the secondary <input name="name" required></label>
 <label class="full">Its S3 endpoint <input name="endpoint" required placeholder="https://b.example.com:9320"></label>
 <label class="full">Its invitation <input name="token" required autocomplete="off"></label>
+<label class="full">Buckets to replicate. If empty: none of the default namespace, all of any other <input name="buckets" placeholder="raw-*"></label>
       <label class="full check"><input type="checkbox" name="share" value="yes"> Share target credentials, so that it goes on tiering after a failover</label>
 `)
 <section>

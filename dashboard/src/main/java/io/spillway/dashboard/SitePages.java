@@ -65,10 +65,11 @@ public class SitePages {
     @Post("/pair")
     HttpResponse<String> pair(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
+        String pattern = form.getOrDefault("buckets", "").strip();
         PageAccess.visit(request)
                 .execute(SiteCalls.add(form.getOrDefault("name", ""), form.getOrDefault("endpoint", "").strip(),
                         form.getOrDefault("token", "").strip(), form.getOrDefault("self", ""),
-                        form.containsKey("share")));
+                        form.containsKey("share"), pattern.isEmpty() ? List.of() : List.of(pattern)));
         return Visit.again();
     }
 

@@ -220,14 +220,20 @@ public final class SitePair implements AutoCloseable {
         });
     }
 
+    public Site add(String name, List<URI> endpoints, String token, String self) throws IOException {
+        return add(name, endpoints, token, self, List.of());
+    }
+
     /**
-     * Adds a site that waits for it. That one follows from now on; what it gets, {@link #replicate} says.
+     * Adds a site that waits for it. That one follows from now on.
      *
      * @param endpoints of its S3 ports, each of which will do: one for all its nodes, or one for each
      * @param self what the other site calls this one
+     * @param patterns of the buckets that it gets; if empty, none of the default namespace and all of any other
      * @throws IOException if it cannot be reached, or does not know the token
      */
-    public synchronized Site add(String name, List<URI> endpoints, String token, String self) throws IOException {
+    public synchronized Site add(String name, List<URI> endpoints, String token, String self, List<String> patterns)
+            throws IOException {
         requireAlone();
         Pairing pairing = new Pairing();
         Invitation former = invitation;
@@ -242,7 +248,7 @@ public final class SitePair implements AutoCloseable {
             forgetFormerPeer();
             sites.put(new Site(name, theirs.id(), endpoints, pairing.secretWith(theirs.key()), Role.WRITES,
                     1)
-                    .getting(members.namespace().isDefault() ? List.of() : List.of("*")));
+                    .getting(patterns.isEmpty() && !members.namespace().isDefault() ? List.of("*") : patterns));
         } catch (IOException e) {
             throw calledItself
                     ? new IOException(

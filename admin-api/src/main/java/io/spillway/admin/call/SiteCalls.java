@@ -1,5 +1,6 @@
 package io.spillway.admin.call;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -28,19 +29,18 @@ public final class SiteCalls {
         return Call.post(SiteAnswer.InvitationAnswer.class, "/v1/site/invitations").with(fields);
     }
 
-    public static Call<SiteAnswer> add(String name, String endpoint, String token, String self) {
-        return Call.post(SiteAnswer.class, "/v1/site")
-                .with(Map.of("name", name, "endpoint", endpoint, "token", token, "self", self));
-    }
-
-    /** Without the consent, the request is one that earlier releases accept too. */
+    /** Without consent and patterns, the request is one that earlier releases accept too. */
     public static Call<SiteAnswer> add(String name, String endpoint, String token, String self,
-            boolean shareCredentials) {
-        return shareCredentials
-                ? Call.post(SiteAnswer.class, "/v1/site")
-                        .with(Map.of("name", name, "endpoint", endpoint, "token", token, "self", self,
-                                "shareCredentials", true))
-                : add(name, endpoint, token, self);
+            boolean shareCredentials, List<String> patterns) {
+        Map<String, Object> fields = new HashMap<>(
+                Map.of("name", name, "endpoint", endpoint, "token", token, "self", self));
+        if (shareCredentials) {
+            fields.put("shareCredentials", true);
+        }
+        if (!patterns.isEmpty()) {
+            fields.put("patterns", patterns);
+        }
+        return Call.post(SiteAnswer.class, "/v1/site").with(fields);
     }
 
     public static Call<SiteSettingsAnswer> settings(boolean compare) {

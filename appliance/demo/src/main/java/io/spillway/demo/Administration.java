@@ -145,7 +145,7 @@ final class Administration implements AutoCloseable {
     /** Has a site that waits for it follow this one, with all its buckets. */
     void addSite(String name, URI endpoint, String invitation, String self)
             throws UnreachableException, RefusedException {
-        client.execute(SiteCalls.add(name, endpoint.toString(), invitation, self));
+        client.execute(SiteCalls.add(name, endpoint.toString(), invitation, self, false, List.of()));
         client.execute(SiteCalls.replicate(List.of("*")));
     }
 

@@ -35,6 +35,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
+import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.PairStatus;
 import io.spillway.replication.status.ReplicationLag;
@@ -79,7 +80,8 @@ public class SiteController {
         List<URI> endpoints = Parameter.read(SiteController::endpoints, site.endpoint());
         String token = Parameter.read(text -> text, site.token());
         String self = Parameter.read(SiteController::name, Optional.ofNullable(site.self()).orElse("primary"));
-        done(pair -> pair.add(name, endpoints, token, self));
+        List<String> patterns = patterns("--buckets", site.patterns());
+        done(pair -> pair.add(name, endpoints, token, self, patterns));
         if (Boolean.TRUE.equals(site.shareCredentials())) {
             try {
                 pair().orElseThrow().shareCredentials(true);
@@ -166,16 +168,7 @@ public class SiteController {
     private static List<String> patterns(String option, @Nullable List<String> texts) {
         return Optional.ofNullable(texts).orElse(List.of()).stream()
                 .map(RequestNamespace::qualify).map(NamespaceName::local)
-                .map(text -> Parameter.read(pattern -> pattern(option, pattern), text)).toList();
-    }
-
-    private static String pattern(String option, String text) {
-        if (!text.matches("[a-z0-9.*-]+")) {
-            throw new IllegalArgumentException(option + " \"" + text
-                    + "\" is not a bucket pattern; use a-z 0-9 . - and * for any text; for several, give " + option
-                    + " several times");
-        }
-        return text;
+                .map(text -> Parameter.read(pattern -> SiteContext.validPattern(option, pattern), text)).toList();
     }
 
     /** Calls the other site at another address from now on. */
@@ -310,10 +303,11 @@ public class SiteController {
      * @param token that it has given
      * @param self what it calls this site; {@code primary} if not said
      * @param shareCredentials whether it gets the credentials of targets; false if not said
+     * @param patterns of the buckets that it gets; by default none of the default namespace, and all of any other
      */
     @Serdeable
     record NewSite(@Nullable String name, @Nullable String endpoint, @Nullable String token, @Nullable String self,
-            @Nullable Boolean shareCredentials) {
+            @Nullable Boolean shareCredentials, @Nullable List<String> patterns) {
         @Override
         public String toString() {
             return "site " + name;

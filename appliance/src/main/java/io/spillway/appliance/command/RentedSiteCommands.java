@@ -30,8 +30,10 @@ import io.spillway.cli.text.Progress;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.machine.RentedMachines.Machine;
 import io.spillway.cloud.api.machine.RentedMachines.Size;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.replication.provision.ProvisioningException;
 import io.spillway.replication.provision.SiteInstance;
+import io.spillway.replication.site.SiteContext;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -166,6 +168,11 @@ final class RentedSiteCommands {
                 throw new ParameterException(rented.spec.commandLine(), "write either NAME with --buckets, or NAME"
                         + " with --restore and, after --, the options of \"spillway backup restore\"");
             }
+            try {
+                patterns.forEach(pattern -> SiteContext.validPattern("--buckets", NamespaceName.local(pattern)));
+            } catch (IllegalArgumentException e) {
+                throw new RefusedException(String.valueOf(e.getMessage()));
+            }
             return restore ? restore() : rented.run(this::launch);
         }
 
@@ -215,7 +222,7 @@ final class RentedSiteCommands {
                 boolean share = consent.isGiven(!confirmation.isGiven());
                 instance.pair((endpoint, token) -> {
                     try {
-                        appliance.execute(SiteCalls.add(rented.name, endpoint, token, "primary", share));
+                        appliance.execute(SiteCalls.add(rented.name, endpoint, token, "primary", share, patterns));
                         return Optional.empty();
                     } catch (RefusedException e) {
                         return Optional.of(String.valueOf(e.getMessage()));

@@ -35,4 +35,12 @@ class RemoteRestoreTest {
 
         assertThat(run.err()).contains("--path has no meaning");
     }
+
+    @Test
+    void aBadPatternIsRefusedBeforeAnythingIsRented() {
+        CommandRun run = CommandRun.of("site", "launch", "rescue", "--provider", "none", "--type", "t3.large",
+                "--volume", "50GB", "--buckets", "raw,photos", "--data", folder);
+
+        assertThat(run.err()).contains("is not a bucket pattern");
+    }
 }

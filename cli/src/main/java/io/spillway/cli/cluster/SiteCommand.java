@@ -83,12 +83,16 @@ public final class SiteCommand extends ConsoleCommand {
             @Option(names = "--endpoint", required = true, paramLabel = "URL", description = "Its S3 endpoint. For a cluster, one per node, separated by commas.") String endpoint,
             @Option(names = "--invitation", required = true, paramLabel = "TOKEN", description = "The invitation that \"spillway site invite\" printed there.") String token,
             @Option(names = "--as", paramLabel = "NAME", defaultValue = "primary", description = "This site's name at the other site (default: primary).") String self,
+            @Option(names = "--buckets", paramLabel = "PATTERN", description = "Buckets to replicate; * matches any text. May be repeated. Default: none of the default namespace, all of any other.") @Nullable List<String> patterns,
             @Mixin SiteSettingsCommand.Consent consent, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             boolean share = consent.isGiven(true);
-            answer.print(client, SiteCalls.add(name, endpoint, token, self, share), site -> "site " + site.name()
-                    + " is now the secondary; select its buckets with: spillway site replicate --buckets 'raw-*'\n"
+            var call = SiteCalls.add(name, endpoint, token, self, share, patterns == null ? List.of() : patterns);
+            answer.print(client, call, site -> "site " + site.name() + " is now the secondary; "
+                    + (site.patterns().isEmpty()
+                            ? "select its buckets with: spillway site replicate --buckets 'raw-*'\n"
+                            : "it receives the buckets that match " + String.join(", ", site.patterns()) + "\n")
                     + SiteSettingsCommand.credentials(share));
         }
         return ExitCode.DONE;

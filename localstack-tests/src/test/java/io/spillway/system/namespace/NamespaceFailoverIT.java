@@ -107,6 +107,26 @@ class NamespaceFailoverIT {
     }
 
     @Test
+    void bucketsThatThePairingDoesNotSelectNeverLeave() throws Exception {
+        try (var a = ApplianceProcess.start(Launch.on(folder.resolve("a")));
+                var b = ApplianceProcess.start(Launch.on(folder.resolve("b")))) {
+            List.of("a", "b").forEach(site -> CommandLine.of(folder.resolve(site)).done("namespace create lab"));
+            Tenant lab = Tenant.create(folder.resolve("a"), "lab", REGION);
+            lab.createBucket(a, "confidential");
+            lab.createBucket(a, BUCKET);
+            CommandLine there = Tenant.cli(folder.resolve("b"), "lab");
+            String add = "site add b --endpoint %s --invitation %s --buckets".formatted(b.s3(),
+                    there.json("site invite").get("token").asText());
+
+            assertThat(lab.cli().refused(add, "a,b")).contains("not a bucket pattern");
+            assertThat(lab.cli().done(add, BUCKET)).contains("receives the buckets that match " + BUCKET);
+
+            assertPrimary(lab, a, b, "selected");
+            assertThat(there.done("bucket list")).contains(BUCKET).doesNotContain("confidential");
+        }
+    }
+
+    @Test
     void aClusterTakesOverANamespaceAfterLosingItsLeader() throws Exception {
         Path data = folder.resolve("first");
         try (var first = ApplianceProcess.start(Launch.on(data)); Nodes nodes = Nodes.start(folder, 3)) {

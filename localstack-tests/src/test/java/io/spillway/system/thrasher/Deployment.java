@@ -212,8 +212,10 @@ final class Deployment {
             applyPolicies(secondary);
         }
         Relay link = own(new Relay(() -> secondary.nodes.getFirst().process.s3(), latency()));
+        String add = "site add" + (configured ? "" : " --share-credentials")
+                + (hasLevel25() ? " --buckets both-*" : "");
         for (String namespace : namespaces) {
-            primary.run(namespace, configured ? "site add" : "site add --share-credentials", secondary, "--as", primary,
+            primary.run(namespace, add, secondary, "--as", primary,
                     "--endpoint", link.endpoint(), "--invitation",
                     secondary.json(namespace, "site invite").get("token").asText());
             primary.run(namespace, "site replicate --yes --buckets both-*");

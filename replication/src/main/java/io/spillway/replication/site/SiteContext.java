@@ -61,6 +61,16 @@ public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sit
                 || choice.isChosen(site.name(), container.account(), container.name());
     }
 
+    /** @throws IllegalArgumentException that names the option */
+    public static String validPattern(String option, String text) {
+        if (!text.matches("[a-z0-9.*-]+")) {
+            throw new IllegalArgumentException(option + " \"" + text
+                    + "\" is not a bucket pattern; use a-z 0-9 . - and * for any text; for several, give " + option
+                    + " several times");
+        }
+        return text;
+    }
+
     /** {@code *} is any text, as in a shell. Each part counts where it comes first, so that no pattern takes long. */
     public static boolean matches(String pattern, String name) {
         String[] parts = pattern.split("\\*", -1);
