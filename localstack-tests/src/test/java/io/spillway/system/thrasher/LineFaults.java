@@ -32,17 +32,15 @@ final class LineFaults {
         boolean killed = on.random.nextInt(3) == 0;
         boolean recalled = on.random.nextBoolean();
         ModelBucket bucket = ClientActions.createBucket(on, on.tenants.getFirst(), on.targets.getFirst());
-        if (on.pairing.isPresent() && bucket.home.isEmpty()) {
-            disturbed(on, "replication", on.pairing.orElseThrow().link(), _ -> {
-                put(on, bucket);
-                on.synchronise();
-            });
-            Thrasher.require(on.model.violations(on.secondary(), bucket, _ -> false));
-        } else {
-            put(on, bucket);
+        if (!on.protects()) {
+            putAndReplicate(on, bucket);
         }
         Relay cloud = on.cloud.orElseThrow();
         disturbed(on, killed ? "tiering and a kill" : "tiering", cloud, _ -> {
+            if (on.protects()) {
+                // Protection uploads the object before any run does.
+                putAndReplicate(on, bucket);
+            }
             if (killed) {
                 on.primary.run(bucket.tenant.namespace, "policy run", OperatorActions.policyOf(bucket));
                 Unavailable.await("the upload", cloud::pendingFaults, List::isEmpty);
@@ -55,6 +53,18 @@ final class LineFaults {
         disturbed(on, "GET", cloud, _ -> Thrasher.require(large.judge(large.probe.read(on.primary)).stream().toList()));
         if (recalled) {
             disturbed(on, "recall", cloud, _ -> OperatorActions.recall(on, bucket));
+        }
+    }
+
+    private static void putAndReplicate(Deployment on, ModelBucket bucket) throws Exception {
+        if (on.pairing.isPresent() && bucket.home.isEmpty()) {
+            disturbed(on, "replication", on.pairing.orElseThrow().link(), _ -> {
+                put(on, bucket);
+                on.synchronise();
+            });
+            Thrasher.require(on.model.violations(on.secondary(), bucket, _ -> false));
+        } else {
+            put(on, bucket);
         }
     }
 

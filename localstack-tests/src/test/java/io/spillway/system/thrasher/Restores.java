@@ -65,6 +65,11 @@ final class Restores {
             options.addAll(List.of("--master-key", on.primary.nodes.getFirst().data.resolve("master.key")));
         }
         CommandProcess restore = on.primary.offline(command, options);
+        if (!on.has(Plan.Feature.ENCRYPTED_TARGETS) && restore.err().contains("add --trust-plain-backups")) {
+            // Only a wrapped key proves that a target is unencrypted, and there may be none yet.
+            options.add("--trust-plain-backups");
+            restore = on.primary.offline(command, options);
+        }
         assertThat(restore.code()).as("%s from %s: %s", command, from.name(), restore.err()).isIn(0, 4);
         Report report = new Report(new ObjectMapper().readTree(restore.out()));
         List<String> violations = violations(on, report);
