@@ -75,7 +75,7 @@ public class HistoryController {
 
     private static String movement(Movement movement) {
         return switch (movement) {
-            case Movement.Tier tier -> "tier to " + tier.target();
+            case Movement.Tier tier -> (tier.copies() ? "copy to " : "tier to ") + tier.target();
             case Movement.Recall _ -> "recall";
         };
     }

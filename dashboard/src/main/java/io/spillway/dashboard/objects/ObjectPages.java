@@ -230,12 +230,12 @@ public class ObjectPages {
                 return "It has never been moved.";
             }
             String cause = last.rule() == null
-                    ? "it was requested"
+                    ? last.movement().startsWith("copy") ? "its bucket is protected" : "it was requested"
                     : "of rule \"%s\" of policy %s, version %d".formatted(last.rule(), last.policy(), last.version());
             String move = last.movement().equals("recall")
                     ? "It was to come back"
                     : "It was to go to "
-                            + Words.list(Places.members(last.movement().substring("tier to ".length())));
+                            + Words.list(Places.members(last.movement().replaceFirst("^\\w+ to ", "")));
             return switch (last.state()) {
                 case "abandoned" -> move + " because " + cause + ". The move was abandoned: " + last.reason() + ".";
                 case "recalled" -> "It came back because " + cause + ", at " + Words.when(last.proven() == null

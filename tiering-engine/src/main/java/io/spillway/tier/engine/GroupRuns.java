@@ -20,6 +20,7 @@ import io.spillway.tier.run.PolicyRun;
 import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
+import io.spillway.tier.run.RunningCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ final class GroupRuns {
     private final TieringPorts ports;
     private final EngineParts parts;
     private final Peers peers;
+    private final RunningCopies copies;
     private final LongSupplier releasedElsewhere;
     private final Runnable wake;
     private final BooleanSupplier closed;
@@ -59,6 +61,9 @@ final class GroupRuns {
         this.ports = ports;
         this.parts = parts;
         this.releasedElsewhere = releasedElsewhere;
+        this.copies = new RunningCopies(parts.journal(),
+                bucket -> ports.policies().governing(bucket.account().value(), bucket.name().value())
+                        .flatMap(version -> version.policy().protect().target()).isPresent());
         this.wake = wake;
         this.closed = closed;
         this.peers = ports.node().turn().peers();
@@ -138,7 +143,7 @@ final class GroupRuns {
                 parts.spending().allowance(request.policy().policy()),
                 new Expirer(ports.directory().expiry(), ports.copies(),
                         ports.policies()::newest, ports.directory().time(), braked, request.policy()),
-                course).run();
+                course, copies).run();
         String goal = PressureRelief.goalOf(request.policy().policy().name());
         pressed.shortfall(report).ifPresentOrElse(why -> parts.alarms().raise(goal, why),
                 () -> parts.alarms().clear(goal));

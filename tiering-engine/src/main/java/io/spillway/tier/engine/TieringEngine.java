@@ -164,7 +164,7 @@ public final class TieringEngine implements AutoCloseable {
     /** Queues the move of one version to a target. The next round takes it up, so that small objects share packs. */
     public void move(ContainerEntry container, ObjectKey key, VersionId version, String target)
             throws ObjectStoreException {
-        new RequestedMoves(ports.directory().candidates(), ports.directory().transitions(), parts.journal(),
+        new RequestedMoves(ports.directory().candidates(), parts.journal(),
                 ports.targets(), ports.policies())
                 .plan(container, key, version, target, tools.clock().instant());
     }

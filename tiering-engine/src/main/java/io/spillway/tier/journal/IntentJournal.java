@@ -84,11 +84,12 @@ public final class IntentJournal {
         return plan(container, List.of(generation), cause, movement).stream().findFirst();
     }
 
-    /** Plans an intent for which a client waits, so without taking turns with the engine's steps or resting after it. */
-    public void planAtOnce(ContainerRef container, Generation generation, Cause cause, Movement movement)
+    /** Plans an intent for which a client waits, so without taking turns with the engine's steps or resting after it. False if it was refused. */
+    public boolean planAtOnce(ContainerRef container, Generation generation, Cause cause, Movement movement)
             throws ObjectStoreException {
-        List<Intent> _ = planSome(container, List.of(generation), cause, movement);
+        List<Intent> planned = planSome(container, List.of(generation), cause, movement);
         notices.planned(container, false);
+        return !planned.isEmpty();
     }
 
     /** Plans the same for several versions, and answers the intents of those for which there was something to plan. */

@@ -353,7 +353,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
 
     /** An object expires, or gets another storage policy, whatever is under way with it. It moves on only when its last move is over, with the release. */
     private static Optional<Due> afterRelease(Due due, Candidate candidate, Optional<Intent> open) {
-        if (!candidate.intended() || due.then() instanceof Action.Expire || due.then() instanceof Action.Store) {
+        if (!candidate.intended() || open.filter(Intent::copies).isPresent() || due.then() instanceof Action.Expire
+                || due.then() instanceof Action.Store) {
             return Optional.of(due);
         }
         return open.map(Intent::state).filter(TransitionState.Committed.class::isInstance)

@@ -97,7 +97,9 @@ public final class RecallRequests {
         }
         if (candidate.get().intended()) {
             Optional<Intent> open = transitions.latest(container, candidate.get().generation());
-            return open.isPresent() ? takeBack(open.get(), cause, speed) : Answer.BUSY;
+            if (open.filter(Intent::copies).isEmpty()) {
+                return open.isPresent() ? takeBack(open.get(), cause, speed) : Answer.BUSY;
+            }
         }
         if (candidate.get().target().isEmpty()) {
             return chunks.isLost(container, candidate.get().generation()) ? Answer.LOST : Answer.LOCAL;

@@ -20,7 +20,7 @@ import io.spillway.cluster.api.transition.Transitions;
  *
  * @param byRule for each rule that has intents, its counts by state
  * @param givenUp for each rule, the intents of one run that were abandoned; rules without any are left out
- * @param recalled how many of those were abandoned because somebody recalled their objects
+ * @param recalled how many of those were abandoned because somebody recalled their objects, or protection came first
  */
 public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp, long recalled) {
     /** The stored reason of a move that a recall has ended. */
@@ -79,12 +79,13 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
                     && cause.policyVersion() == run.policy().number()
                     && cause.instant().equals(run.instant())) {
                 givenUp.merge(cause.rule(), intents, Long::sum);
-                recalled.addAndGet(reason.equals(RECALLED) || reason.startsWith(STAYS) ? intents : 0);
+                recalled.addAndGet(reason.equals(RECALLED) || reason.startsWith(STAYS)
+                        || reason.equals(TransitionState.Abandoned.COPIED_FIRST) ? intents : 0);
             }
         }
     }
 
-    /** The run's moves that were abandoned for another reason than a recall. */
+    /** The run's moves that were abandoned for another reason than a recall or a protecting copy. */
     public long failed() {
         return givenUp.values().stream().mapToLong(Long::longValue).sum() - recalled;
     }

@@ -25,6 +25,7 @@ import io.spillway.cluster.api.transition.Candidates.PlacedWalk;
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.api.transition.Candidates.Standing;
 import io.spillway.cluster.api.transition.Candidates.Walk;
+import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.Movement;
@@ -37,6 +38,7 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.run.RunningCopies.Obstacle;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 
@@ -63,7 +65,7 @@ public final class PolicyRun {
     private final Spending.Allowance allowance;
     private final Expirer expirer;
     private final StoragePolicyChanges stored;
-    private final MovePlanner planner;
+    private final RunningCopies copies;
     private final Map<String, RuleTally> rules = new LinkedHashMap<>();
     private final Set<Problem> problems = new LinkedHashSet<>();
     private long containers;
@@ -78,9 +80,17 @@ public final class PolicyRun {
     private Optional<Retainer> retainer = Optional.empty();
     /** Whether rules ask for the locks that this run sets in the container at hand. */
     private boolean ownLocks;
+    /** The container at hand, if it is protected. */
+    private Optional<ContainerRef> withCopies = Optional.empty();
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
             Spending.Allowance allowance, Expirer expirer, RunCourse course) {
+        this(candidates, journal, targets, request, allowance, expirer, course, new RunningCopies(journal, _ -> false));
+    }
+
+    public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
+            Spending.Allowance allowance, Expirer expirer, RunCourse course, RunningCopies copies) {
+        this.copies = copies;
         this.candidates = candidates;
         this.journal = journal;
         this.targets = targets;
@@ -89,7 +99,6 @@ public final class PolicyRun {
         this.allowance = allowance;
         this.expirer = expirer;
         this.stored = new StoragePolicyChanges(journal, expirer::isInForce);
-        this.planner = new MovePlanner(journal, course, request.policy().policy().protect().target().isPresent());
         for (Rule rule : request.policy().policy().rules()) {
             rules.put(rule.name(), new RuleTally(rule.name()));
         }
@@ -136,6 +145,7 @@ public final class PolicyRun {
             Optional<Review> since = standing.reviews().stream().filter(this::isGood).findFirst();
             objects += standing.objects();
             owing = false;
+            withCopies = Optional.of(container).filter(copies::mayBeIn).map(ContainerEntry::ref);
             stored.enter();
             expirer.enter();
             retainer = expirer.retainer(container);
@@ -187,7 +197,6 @@ public final class PolicyRun {
             found.clear();
             emptied.clear();
             folders.prefetch(page.get());
-            planner.beginPage(container.ref(), page.get());
             List<Wanted> wanted = new ArrayList<>();
             for (Candidate candidate : page.get()) {
                 object(folders.of(candidate), candidate).ifPresent(wanted::add);
@@ -205,9 +214,7 @@ public final class PolicyRun {
         Optional<List<Placed>> page = walk.next(OBJECTS);
         while (page.isPresent() && course.goesOn()) {
             List<Wanted> wanted = new ArrayList<>();
-            List<Candidate> versions = page.get().stream().map(Placed::version).toList();
-            folders.prefetch(versions);
-            planner.beginPage(container.ref(), versions);
+            folders.prefetch(page.get().stream().map(Placed::version).toList());
             for (Placed old : page.get()) {
                 objects++;
                 object(folders.of(old.version()).withPlace(old.place()), old.version())
@@ -269,13 +276,35 @@ public final class PolicyRun {
                     .add(wanted.generation());
         }
         for (Map.Entry<Way, List<Generation>> way : ways.entrySet()) {
-            var count = planner.plan(container, way.getValue(), way.getKey().cause(), way.getKey().movement());
-            way.getKey().tally().planned(count.planned());
-            if (count.deferred() > 0) {
+            List<Intent> planned = plan(container, way.getKey(), way.getValue());
+            if (withCopies.isPresent() && planned.size() < way.getValue().size()) {
+                // Copies may have begun since the page was read.
+                Set<Generation> refused = new LinkedHashSet<>(way.getValue());
+                planned.forEach(intent -> refused.remove(intent.generation()));
+                var _ = plan(container, way.getKey(), refused.stream().filter(this::isFreeAfterCopy).toList());
+            }
+        }
+    }
+
+    private List<Intent> plan(ContainerRef container, Way way, List<Generation> versions) throws ObjectStoreException {
+        List<Intent> planned = journal.plan(container, versions, way.cause(), way.movement());
+        way.tally().planned(planned.size());
+        return planned;
+    }
+
+    private boolean isFreeAfterCopy(Generation version) {
+        try {
+            Obstacle left = withCopies.isEmpty() ? Obstacle.MOVE : copies.await(withCopies.get(), version, course);
+            if (left == Obstacle.COPY) {
                 owing = true;
                 problems.add(new Problem(Problem.Kind.WAITS,
                         "some due objects are still being copied for protection; the next run moves them"));
             }
+            return left == Obstacle.NONE;
+        } catch (ObjectStoreException e) {
+            owing = true;
+            hindered("some due objects are left to the next run: " + e.getMessage());
+            return false;
         }
     }
 
@@ -374,7 +403,9 @@ public final class PolicyRun {
             case Action.Tier tier -> tier(candidate, tier, makesRoom(verdict.rule()));
             case Action.Recall _ -> candidate.tieredTo().map(Movement.Recall::new);
         };
-        if (movement.isEmpty() || planner.isMoving(candidate)) {
+        // A capacity rule has chosen among the objects that are free now.
+        if (movement.isEmpty() || candidate.intended() && (candidate.target().isPresent() || makesRoom(verdict.rule())
+                || !isFreeAfterCopy(candidate.generation()))) {
             return Optional.empty();
         }
         RuleTally tally = tally(verdict.rule());

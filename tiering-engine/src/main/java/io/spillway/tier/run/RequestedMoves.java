@@ -14,21 +14,24 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
-import io.spillway.cluster.api.transition.Transitions;
+import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
+import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 
 /** Moves that clients ask for by writing an object with a storage class. */
-public record RequestedMoves(Candidates candidates, Transitions transitions, IntentJournal journal, Targets targets,
+public record RequestedMoves(Candidates candidates, IntentJournal journal, Targets targets,
         PolicyVersions policies) {
 
     /** The request that stands as the cause of these moves. */
     static final String REQUEST = "storage-class";
     private static final Duration RETRY = Duration.ofSeconds(30);
+    /** A protecting copy can begin, or take a step, between two calls. */
+    private static final int ATTEMPTS = 3;
 
     /**
      * Plans the move of one version. As with lifecycle rules, a hold or a recall rule of the bucket's policy wins.
@@ -37,32 +40,45 @@ public record RequestedMoves(Candidates candidates, Transitions transitions, Int
      */
     public void plan(ContainerEntry container, ObjectKey key, VersionId version, String target, Instant now)
             throws ObjectStoreException {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            if (tryToPlan(container, key, version, target, now)) {
+                return;
+            }
+        }
+        throw new ObjectStoreException.Unavailable(
+                "the object is being moved, and can get another storage class when that is over", RETRY);
+    }
+
+    /** False if another intent is in the way. */
+    private boolean tryToPlan(ContainerEntry container, ObjectKey key, VersionId version, String target, Instant now)
+            throws ObjectStoreException {
         Optional<Candidate> found = candidates.exact(container.ref(), key, version);
         if (found.isEmpty() || found.get().generation().length() == 0
                 || found.get().tieredTo().equals(Optional.of(target)) || isKeptLocal(container, found.get(), now)) {
-            return;
+            return true;
         }
         Candidate candidate = found.get();
-        if (candidate.intended()) {
-            if (transitions.latest(container.ref(), candidate.generation()).map(Intent::movement)
-                    .filter(open -> open instanceof Movement.Tier tier && !tier.copies()
-                            && tier.target().equals(target))
-                    .isPresent()) {
-                return;
-            }
-            throw new ObjectStoreException.Unavailable(
-                    "the object is being moved or copied, and can get another storage class when that is over", RETRY);
+        Optional<Intent> other = candidate.intended()
+                ? journal.open(container.ref(), candidate.generation())
+                : Optional.empty();
+        if (other.isPresent() && !other.get().copies()) {
+            return other.get().movement() instanceof Movement.Tier tier && tier.target().equals(target);
         }
         Target open = targets.find(target).filter(_ -> targets.evacuation(target).isEmpty()).orElse(null);
         if (open == null) {
             // The target closed during the write. An error now would make the client store the object again.
-            return;
+            return true;
+        }
+        if (other.isPresent() && other.get().state() instanceof Abandonable copy) {
+            // The move protects the version as well.
+            var _ = journal.advance(Step.ABANDON, other.get(), copy.abandon("a client has asked for a move"));
         }
         // One cause for all writes of an hour: the engine packs and tracks intents by their cause.
         Cause cause = new Cause.ByRequest(REQUEST, now.truncatedTo(ChronoUnit.HOURS));
-        journal.planAtOnce(container.ref(), candidate.generation(), cause,
+        return journal.planAtOnce(container.ref(), candidate.generation(), cause,
                 new Movement.Tier(open.name(), open.fingerprint(), open.storageClass(), Duration.ZERO,
-                        candidate.tieredTo()));
+                        candidate.tieredTo()))
+                || other.isEmpty() && journal.open(container.ref(), candidate.generation()).isEmpty();
     }
 
     private boolean isKeptLocal(ContainerEntry container, Candidate candidate, Instant now)

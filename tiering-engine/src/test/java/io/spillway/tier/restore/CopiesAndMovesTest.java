@@ -5,19 +5,24 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.policy.bill.Terms;
+import io.spillway.tier.node.TestNode;
+import io.spillway.tier.plan.NextRun;
+import io.spillway.tier.plan.PolicyPlan;
+import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 /** Protection and a tiering rule want the same version at the same time. */
@@ -30,12 +35,12 @@ class CopiesAndMovesTest extends ProtectedScenario {
         node.put("k", bytes(1, LARGE));
         assertThat(node.directory().transitions().plan(bucket,
                 new Intent.Cause.ByRequest(Intent.Cause.ByRequest.PROTECT, now()),
-                Intent.Movement.Tier.copy("cold", node.cloud().identity().fingerprint(), "cold"),
+                Intent.Movement.Tier.copy("cold", node.cloud().identity().fingerprint(),
+                        TestNode.Setup.plain().storageClass()),
                 Map.of(new Intent.IntentId("1".repeat(32)), node.candidate("k").generation()))).hasSize(1);
     }
 
-    private RunReport runDuringCopy(BooleanSupplier whileItWaits) throws Exception {
-        PolicyVersion policy = protect(BOTH, ALL);
+    private RunReport runDuringCopy(PolicyVersion policy, BooleanSupplier whileItWaits) throws Exception {
         beginCopy();
         var asked = new AtomicInteger();
         return node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED), new RunCourse() {
@@ -48,7 +53,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
 
     @Test
     void aRunMovesWhatWasBeingCopied() throws Exception {
-        RunReport report = runDuringCopy(() -> assertDoesNotThrow(() -> node.settle(now())));
+        RunReport report = runDuringCopy(protect(BOTH, ALL), () -> assertDoesNotThrow(() -> node.settle(now())));
 
         assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         assertThat(node.candidate("k").local()).isFalse();
@@ -58,7 +63,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
 
     @Test
     void aRunThatCannotWaitForACopySaysSo() throws Exception {
-        assertThat(runDuringCopy(() -> false).problems()).singleElement().asString()
+        assertThat(runDuringCopy(protect(BOTH, ALL), () -> false).problems()).singleElement().asString()
                 .contains("the next run moves them");
     }
 
@@ -68,8 +73,44 @@ class CopiesAndMovesTest extends ProtectedScenario {
         beginCopy();
         Intent.Generation k = node.candidate("k").generation();
 
-        assertThatThrownBy(() -> node.engine().move(node.bucket(), k.key(), k.version(), "cold"))
-                .isInstanceOf(ObjectStoreException.Unavailable.class);
+        node.engine().move(node.bucket(), k.key(), k.version(), "cold");
+
+        assertThat(node.settle(now())).isTrue();
+        assertThat(node.candidate("k").tieredTo()).contains("cold");
+    }
+
+    @Test
+    void aPlanNamesWhatIsBeingCopied() throws Exception {
+        Optional<PolicyVersion> policy = Optional.of(protect(BOTH, ALL));
+        beginCopy();
+
+        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(), SiteCopies.NONE,
+                policy,
+                policy, now(), new NextRun(() -> Terms.unpriced(now())));
+
+        assertThat(plan.find(_ -> {}, () -> true).examples()).singleElement().matches(k -> k.moves().isPresent());
+    }
+
+    @Test
+    void aRecallLetsACopyGoOn() throws Exception {
+        protect(BOTH);
+        beginCopy();
+
+        assertThat(node.engine().recall(bucket, node.candidate("k").generation().key(), "request"))
+                .isEqualTo(RecallRequests.Answer.LOCAL);
+
+        assertThat(node.settle(now())).isTrue();
+        assertThat(node.candidate("k").hasCopy()).isTrue();
+    }
+
+    @Test
+    void aDeferredMoveLeavesTheBudgetToTheNextRun() throws Exception {
+        PolicyVersion policy = protect(BOTH + "\nbudget: { day: 300 KiB }", ALL);
+        var _ = runDuringCopy(policy, () -> false);
+        assertThat(node.settle(now())).isTrue();
+
+        assertThat(node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED)).problems()).isEmpty();
+        assertThat(node.candidate("k").tieredTo()).contains("cold");
     }
 
     @Test

@@ -94,4 +94,9 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
      * @param digest SHA-256 over the block checksums of the version's metachunks in order, lower-case hex
      */
     public record Generation(ObjectKey key, VersionId version, long length, String digest) {}
+
+    /** Whether it makes a protecting copy, which moves nothing. */
+    public boolean copies() {
+        return movement instanceof Movement.Tier tier && tier.copies();
+    }
 }

@@ -189,6 +189,8 @@ public sealed interface TransitionState {
     record Abandoned(String reason) implements TransitionState {
         /** The one reason for which a protected bucket keeps the committed copy: nothing is wrong with it. */
         public static final String RECALLED = "recalled by request";
+        /** No failure: the next run plans the move again. */
+        public static final String COPIED_FIRST = "it is copied for protection first";
     }
 
     /**

@@ -242,7 +242,7 @@ final class IntentCommands {
                 .filter(open -> movement instanceof Movement.Tier tier && tier.copies()
                         && open.intent().state() instanceof Planned && open.intent().cause() instanceof Cause.ByRule);
         waiting.ifPresent(
-                open -> intents.store(open, at(open.intent(), new Abandoned("it is copied for protection first"))));
+                open -> intents.store(open, at(open.intent(), new Abandoned(Abandoned.COPIED_FIRST))));
         return waiting.isPresent();
     }
 
