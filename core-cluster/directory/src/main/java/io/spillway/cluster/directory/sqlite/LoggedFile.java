@@ -174,8 +174,9 @@ public final class LoggedFile implements AutoCloseable {
             positions.unlock();
         }
         boolean due = write(database -> {
-            boolean busy = checkpoint(database, "NOOP") >= CHECKPOINT_PAGES;
-            tuning.adjust(database, busy);
+            long pages = checkpoint(database, "NOOP");
+            boolean busy = pages >= CHECKPOINT_PAGES;
+            tuning.adjust(database, busy, pages);
             if (!tuning.isRaised()) {
                 prefetcher.close();
             }

@@ -25,8 +25,13 @@ final class WriterTuning {
         return flushesLeft > 0;
     }
 
-    /** Called at each flush. */
-    synchronized void adjust(Database writer, boolean busy) {
+    /**
+     * Called at each flush.
+     *
+     * @param pages written since the last checkpoint. The WAL keeps room for twice as many, so a burst does not leave it long.
+     */
+    synchronized void adjust(Database writer, boolean busy, long pages) {
+        int kept = Math.clamp(2 * pages * 4096, Database.WAL_KEPT_BYTES, WAL_PAGES * 4096);
         int left = flushesLeft;
         if (left > 0) {
             flushesLeft = busy ? GRACE : left - 1;
@@ -34,11 +39,13 @@ final class WriterTuning {
                 SLOTS.release();
                 set(writer, Database.CACHE_KIB, Database.AUTOCHECKPOINT_PAGES, Database.WAL_KEPT_BYTES);
                 writer.truncateWal();
+            } else if (busy) {
+                set(writer, CACHE_KIB, WAL_PAGES, kept);
             }
         } else if (busy && writer.one("PRAGMA page_count", row -> row.number(1)).orElse(0L) >= LARGE_PAGES
                 && SLOTS.tryAcquire()) {
             flushesLeft = GRACE;
-            set(writer, CACHE_KIB, WAL_PAGES, WAL_PAGES * 4096);
+            set(writer, CACHE_KIB, WAL_PAGES, kept);
         }
     }
 

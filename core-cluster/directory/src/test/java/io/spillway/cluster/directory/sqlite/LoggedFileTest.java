@@ -158,6 +158,13 @@ class LoggedFileTest {
             }
             assertThat(cacheKib.get()).isGreaterThan(Database.CACHE_KIB);
 
+            for (int mebibytes : List.of(48, 6, 6)) {
+                file.write(database -> database.update("INSERT INTO kept VALUES (NULL, zeroblob(?))", mebibytes << 20));
+                file.flush();
+            }
+            assertThat(Database.walOf(path).toFile().length()).as("the WAL after a burst")
+                    .isEqualTo(Database.WAL_KEPT_BYTES);
+
             for (int i = 0; i < 100 && file.wantsFlush(); i++) {
                 file.flush();
             }
