@@ -14,12 +14,15 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock.DefaultRetention;
 import io.spillway.cluster.api.object.ObjectLock.Retention;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.PendingVersion;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
@@ -75,6 +78,15 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
 
     Proposals proposals() {
         return new Proposals(directory, clock);
+    }
+
+    /** As {@link #newVersion}, and tells a gateway that awaits it. */
+    VersionId announceVersion(ContainerEntry container, ObjectKey key) throws ObjectStoreException {
+        VersionId version = newVersion();
+        if (PendingVersion.isAwaited(key) && directory.versioning(container.ref()) == Versioning.ENABLED) {
+            PendingVersion.OF_REQUEST.get().announce(version);
+        }
+        return version;
     }
 
     VersionId newVersion() {

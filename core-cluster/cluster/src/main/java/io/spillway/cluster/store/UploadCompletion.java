@@ -10,6 +10,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.Initiator;
@@ -54,12 +55,13 @@ final class UploadCompletion {
         if (upload.completed().isPresent()) {
             return completedBefore(container, ref, upload);
         }
+        VersionId version = node.announceVersion(container, ref.key());
         List<PartStat> parts = chosen(asked.parts(), stored(container, ref));
         ObjectHead head = head(upload.head(), parts);
         requireClaim(asked.claim(), upload.head(), head);
         return head.stat(container.name(), Proposals.written(Proposals.applied(
                 node.proposals().propose(context, Origin.Way.UPLOAD,
-                        new ObjectCommand.CompleteUpload(container.ref(), ref.id(), node.newVersion(),
+                        new ObjectCommand.CompleteUpload(container.ref(), ref.id(), version,
                                 parts.stream().map(PartStat::number).toList(), head.etag(), head.checksums(),
                                 asked.condition(), node.settings().graces())),
                 Subject.of(ref, asked.condition()))));

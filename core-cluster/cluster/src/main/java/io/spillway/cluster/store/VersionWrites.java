@@ -256,7 +256,7 @@ final class VersionWrites implements ObjectImports {
             throws ObjectStoreException {
         ObjectAttributes attributes = access.stored(to).ofNewObject(context,
                 attributesOfCopy(context, request, source));
-        VersionId version = node.newVersion();
+        VersionId version = node.announceVersion(to, request.key());
         try (ObjectContent content = reads.get(context.ofCopySource(),
                 new ObjectRef(request.source().container(), source.key(), Optional.of(source.version())));
                 PendingWrite write = new PendingWrite(node, context, to, WriteId.of(version), request.key())) {

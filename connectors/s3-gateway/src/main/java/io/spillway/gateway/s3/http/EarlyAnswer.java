@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 import io.netty.handler.codec.http.HttpResponse;
+import io.spillway.cluster.api.object.PendingVersion;
 
 /**
  * Begins the answer to an operation that takes long before its outcome is known, so that the client does not give up on it.
@@ -21,18 +23,23 @@ final class EarlyAnswer {
     private static final byte[] DECLARATION = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
             .getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SPACE = {' '};
+    private static final String VERSION_ID = "x-amz-version-id";
 
     private final Exchange exchange;
     private final ResponseWriter writer;
     private final ResponseHeads heads;
     private final String id;
+    private final PendingVersion version;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ended = lock.newCondition();
     private boolean over;
     private boolean begun;
     private boolean keepAlive;
+    private Optional<String> sentVersion = Optional.empty();
 
-    private EarlyAnswer(Exchange exchange, ResponseWriter writer, ResponseHeads heads, String id) {
+    private EarlyAnswer(Exchange exchange, ResponseWriter writer, ResponseHeads heads, String id,
+            PendingVersion version) {
+        this.version = version;
         this.exchange = exchange;
         this.writer = writer;
         this.heads = heads;
@@ -40,8 +47,9 @@ final class EarlyAnswer {
     }
 
     /** Waits beside the operation, which goes on in the caller's thread. */
-    static EarlyAnswer await(Exchange exchange, ResponseWriter writer, ResponseHeads heads, String id) {
-        EarlyAnswer answer = new EarlyAnswer(exchange, writer, heads, id);
+    static EarlyAnswer await(Exchange exchange, ResponseWriter writer, ResponseHeads heads, String id,
+            PendingVersion version) {
+        EarlyAnswer answer = new EarlyAnswer(exchange, writer, heads, id, version);
         Thread.ofVirtual().name("early-answer").start(answer::run);
         return answer;
     }
@@ -71,6 +79,8 @@ final class EarlyAnswer {
         begun = true;
         keepAlive = exchange.keepsAlive();
         HttpResponse head = heads.ofUnknownLength(id, keepAlive);
+        sentVersion = version.id().map(Object::toString);
+        sentVersion.ifPresent(sent -> head.headers().set(VERSION_ID, sent));
         writer.write(Optional.of(head), DECLARATION, false);
     }
 
@@ -84,6 +94,11 @@ final class EarlyAnswer {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Ends it, and answers whether it has named another version than the operation created. */
+    boolean contradicts(Map<String, String> headers) {
+        return end() && sentVersion.filter(sent -> !sent.equals(headers.get(VERSION_ID))).isPresent();
     }
 
     /** Writes the document behind what was sent, and answers whether the connection may serve another request. */

@@ -18,6 +18,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.PendingVersion;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.gateway.s3.auth.VerifiedRequest;
 import io.spillway.gateway.s3.body.BodyException;
@@ -264,12 +265,28 @@ final class RequestRunner {
             return response;
         }
 
+        private S3Response answerTo(S3Call routed, PendingVersion version)
+                throws S3Exception, ObjectStoreException, IOException {
+            try {
+                return ScopedValue.where(PendingVersion.OF_REQUEST, version).call(() -> answerTo(routed));
+            } catch (S3Exception | ObjectStoreException | IOException | RuntimeException e) {
+                throw e;
+            } catch (Exception e) {
+                throw new AssertionError("answerTo declares no other exception", e);
+            }
+        }
+
         /** Carries out an operation that may take longer than clients wait for the first byte of an answer. */
         private boolean answerSoon(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
-            EarlyAnswer early = EarlyAnswer.await(exchange, writer, heads, id);
+            var version = new PendingVersion(routed.key());
+            EarlyAnswer early = EarlyAnswer.await(exchange, writer, heads, id, version);
             S3Response response;
             try {
-                response = answerTo(routed);
+                response = answerTo(routed, version);
+                if (early.contradicts(response.headers())) {
+                    throw new S3Exception(S3ErrorCode.INTERNAL_ERROR,
+                            "A concurrent request changed the version that this one created. Please try again.");
+                }
             } catch (S3Exception | ObjectStoreException e) {
                 if (!early.end()) {
                     throw e;
