@@ -204,6 +204,37 @@ class ChangeOverTest extends TwoSites {
         awaitEqual(a, b, BUCKET);
     }
 
+    @Test
+    void aReturningSiteIsNotCompleteBeforeItHasCaughtUp() throws Exception {
+        a.create(BUCKET);
+        a.pairWith(b, "*");
+        a.put(BUCKET, "shared", text("a"));
+        awaitEqual(a, b, BUCKET);
+        b.cutOff();
+        b.pair().promote(true);
+        byte[] body = new byte[200_000];
+        new Random(1).nextBytes(body);
+        b.pair().replicate(List.of("*"), List.of("*"), List.of());
+        Instant written = b.put(BUCKET, "new", body).modified();
+        a.skip(Duration.ofMinutes(2));
+        AtomicInteger heldBack = new AtomicInteger();
+        b.fail((call, _) -> {
+            byte[] answer = call.run();
+            if (answer.length > 20_000) {
+                heldBack.incrementAndGet();
+                throw new IOException("the line drops large messages");
+            }
+            return answer;
+        });
+        await("the object is sent", () -> heldBack.get() > 0);
+        for (int beat = 0; beat < 3; beat++) {
+            var heard = b.pair().status().orElseThrow().heard();
+            await("a heartbeat", () -> !b.pair().status().orElseThrow().heard().equals(heard));
+        }
+
+        assertThat(b.pair().status().orElseThrow().complete()).isBeforeOrEqualTo(written);
+    }
+
     /** Clients must not wait for long because a person has asked for the writes elsewhere. */
     @Test
     void theWritesStayIfTheOtherSiteIsLostBeforeTheyAreOffered() throws Exception {

@@ -174,12 +174,13 @@ final class SiteActions {
         if (on.primary.json(namespace, "site left-behind list", bucket.name).isEmpty()) {
             return;
         }
-        if (on.protects()) {
-            // The start of protection at the promoted site counts as a change of the bucket's settings.
-            on.primary.attempt(namespace, "site left-behind take --settings", bucket.name);
-        }
         CommandProcess taken = on.primary.attempt(namespace, "site left-behind take --all", bucket.name);
         on.note(bucket + ": " + (taken.out() + taken.err()).strip());
+        if (on.protects() && (taken.out() + taken.err()).contains("--settings")) {
+            // The start of protection at the promoted site counts as a change of the bucket's settings.
+            on.primary.attempt(namespace, "site left-behind take --settings", bucket.name);
+            on.primary.attempt(namespace, "site left-behind take --all", bucket.name);
+        }
         on.primary.attempt(namespace, "site left-behind drop --all --yes", bucket.name);
         // Superseded versions with a lock cannot be dropped.
         for (JsonNode left : on.primary.json(namespace, "site left-behind list", bucket.name)) {

@@ -403,7 +403,9 @@ final class StreamCommands {
             ProtectionRow.restart(tx);
             CarriedTable.forget(tx);
             ChangeTable.leave(tx, Section.SINCE_CHOSEN);
-            new StreamRow(header.lastChange, true, null, 0, header.time).store(tx);
+            // The other site may have been the primary for days, so only its sections tell how complete this one is.
+            long complete = header.level.isAtLeast(FormatLevel.V25) ? 0 : header.time;
+            new StreamRow(header.lastChange, true, null, 0, complete).store(tx);
         }
         return new Outcome.Stands(StreamRow.standing(tx.file(), header));
     }
