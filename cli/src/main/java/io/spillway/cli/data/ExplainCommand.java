@@ -229,7 +229,7 @@ public final class ExplainCommand extends ClientCommand {
 
     private static String cause(HistoryAnswer.Transition last) {
         return last.rule() == null
-                ? "asked for at " + last.at()
+                ? (last.movement().startsWith("copy") ? "for protection, at " : "asked for at ") + last.at()
                 : "by rule \"%s\" of policy %s, version %d, at %s".formatted(last.rule(), last.policy(),
                         last.version(), last.at());
     }

@@ -15,6 +15,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState.Abandonable;
+import io.spillway.cluster.api.transition.TransitionState.Abandoned;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
@@ -70,15 +71,16 @@ public record RequestedMoves(Candidates candidates, IntentJournal journal, Targe
             return true;
         }
         if (other.isPresent() && other.get().state() instanceof Abandonable copy) {
-            // The move protects the version as well.
-            var _ = journal.advance(Step.ABANDON, other.get(), copy.abandon("a client has asked for a move"));
+            var _ = journal.advance(Step.ABANDON, other.get(), copy.abandon(Abandoned.MOVED_INSTEAD));
         }
         // One cause for all writes of an hour: the engine packs and tracks intents by their cause.
         Cause cause = new Cause.ByRequest(REQUEST, now.truncatedTo(ChronoUnit.HOURS));
         return journal.planAtOnce(container.ref(), candidate.generation(), cause,
                 new Movement.Tier(open.name(), open.fingerprint(), open.storageClass(), Duration.ZERO,
                         candidate.tieredTo()))
-                || other.isEmpty() && journal.open(container.ref(), candidate.generation()).isEmpty();
+                // A refusal is final if nothing has changed.
+                || !candidate.intended() && candidates.exact(container.ref(), key, version)
+                        .filter(after -> after.intended() || !after.target().equals(candidate.target())).isEmpty();
     }
 
     private boolean isKeptLocal(ContainerEntry container, Candidate candidate, Instant now)

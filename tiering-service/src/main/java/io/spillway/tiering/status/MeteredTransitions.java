@@ -181,6 +181,9 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
                 add(committed.remote().target(), new Moves(1, intent.generation().length(), 0, 0, 0));
             case TransitionState.Released released -> add(released.remote().target(), new Moves(0, 0, 1, 0, 0));
             case TransitionState.Recalled _ -> add(HERE, new Moves(0, 0, 0, 1, 0));
+            case TransitionState.Abandoned(String reason) when reason.equals(TransitionState.Abandoned.MOVED_INSTEAD) ->
+                {
+                }
             case TransitionState.Abandoned _ -> add(switch (intent.movement()) {
                 case Movement.Tier tier -> tier.target();
                 case Movement.Recall _ -> HERE;

@@ -191,6 +191,8 @@ public sealed interface TransitionState {
         public static final String RECALLED = "recalled by request";
         /** No failure: the next run plans the move again. */
         public static final String COPIED_FIRST = "it is copied for protection first";
+        /** No failure: the move protects the version in place of its copy. */
+        public static final String MOVED_INSTEAD = "a client has asked for a move";
     }
 
     /**
