@@ -126,7 +126,9 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
             if (need == RepairPlanner.Need.NOTHING) {
                 continue;
             }
-            if (need == RepairPlanner.Need.REBUILD || scope.urgency == RepairGoal.NOT_URGENT) {
+            // Every pass publishes its totals, and those of an adopted volume are right only after its rows are read.
+            if (need == RepairPlanner.Need.REBUILD || scope.urgency == RepairGoal.NOT_URGENT
+                    || planner.isAdopted(holding)) {
                 chosen.add(holding);
             } else {
                 // An estimate, so that a long drain or conversion is not even read while data is at risk.

@@ -100,8 +100,12 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
                 .filter(volume -> !policy.orElse(ANYWHERE).allows(volume.slots())).isPresent()) {
             return Need.MOVE;
         }
-        boolean adopted = !conscience.located(holding.anyFile()).node().equals(holding.node());
-        return adopted || policy.flatMap(StoragePolicy::spread).isPresent() ? Need.CHECK : Need.NOTHING;
+        return isAdopted(holding) || policy.flatMap(StoragePolicy::spread).isPresent() ? Need.CHECK : Need.NOTHING;
+    }
+
+    /** Whether its volume has moved to another node. Its shape may then overstate the redundancy. */
+    boolean isAdopted(Holding holding) {
+        return !conscience.located(holding.anyFile()).node().equals(holding.node());
     }
 
     /**

@@ -7,10 +7,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.NodeFacts;
@@ -66,11 +72,8 @@ class ReverseDirectoryTest extends ManyVolumes {
         put("last-copy", "double", 10);
         writeTo(volumes);
         lose(volumes.getFirst());
-        RepairPlanner planner = new RepairPlanner(node.directory(), node.conscience(), POLICIES, InstantSource.system(),
-                new Random());
         try (Job job = new Job("test", node.directory(), owner.node(), InstantSource.system());
-                RepairPass pass = new RepairPass(planner, new ChunkRepairer(planner, job), job,
-                        new RepairPass.Scope(node.conscience().state(), 0, Duration.ofHours(1), false))) {
+                RepairPass pass = urgentPass(job)) {
             store("one-to-spare", "narrow");
 
             assertThat(job.run("test", pass)).isTrue();
@@ -79,6 +82,43 @@ class ReverseDirectoryTest extends ManyVolumes {
             assertThat(rows()).filteredOn(row -> row.replicas().stream().allMatch(node.conscience()::isGood))
                     .extracting(Copies::length).containsExactly(10L);
         }
+    }
+
+    /** As after a restore that gives one node the volumes of two. The totals of every pass are published. */
+    @Test
+    void copiesOnAdoptedVolumesOfOneNodeCountAsSingleInAnUrgentPass() throws Exception {
+        open(2);
+        writeTo(volumes.subList(0, 1));
+        put("key", "single", 10);
+        writeTo(volumes);
+        store("key", "double");
+        NodeId former = new NodeId(UUID.randomUUID());
+        List<ChunkVolume> own = node.conscience().own();
+        Conscience twoNodes = new Conscience(own.subList(0, 1), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+                InstantSource.system());
+        var online = new Conscience.OtherNode(Optional.of(NodeFacts.NOTHING), 0, true, false);
+        twoNodes.others(List.of(answering(own.getLast(), "node", () -> former)),
+                Map.of(owner.node(), online, former, online));
+        try (Repair earlier = new Repair(node.directory(), twoNodes, POLICIES, owner.node(), InstantSource.system(),
+                new Random())) {
+            earlier.runIfDue();
+        }
+        assertThat(files()).extracting(ChunkReplica::node).containsExactlyInAnyOrder(owner.node(), former);
+
+        try (Job job = new Job("test", node.directory(), owner.node(), InstantSource.system());
+                RepairPass pass = urgentPass(job)) {
+            assertThat(job.run("test", pass)).isTrue();
+
+            assertThat(job.state().count(Repair.SINGLE)).isOne();
+            assertThat(job.state().count(Repair.SURVIVE_NODES + 1)).isZero();
+        }
+    }
+
+    private RepairPass urgentPass(Job job) {
+        RepairPlanner planner = new RepairPlanner(node.directory(), node.conscience(), POLICIES, InstantSource.system(),
+                new Random());
+        return new RepairPass(planner, new ChunkRepairer(planner, job), job,
+                new RepairPass.Scope(node.conscience().state(), 0, Duration.ofHours(1), false));
     }
 
     @ParameterizedTest
@@ -112,10 +152,15 @@ class ReverseDirectoryTest extends ManyVolumes {
     }
 
     private static ChunkVolume withCapacity(ChunkVolume volume, long bytes) {
+        return answering(volume, "status",
+                () -> new ChunkVolume.VolumeStatus(volume.id(), volume.status().state(), bytes, bytes / 2));
+    }
+
+    private static ChunkVolume answering(ChunkVolume volume, String name, Supplier<Object> answer) {
         return (ChunkVolume) Proxy.newProxyInstance(ChunkVolume.class.getClassLoader(),
                 new Class<?>[]{ChunkVolume.class},
-                (_, method, arguments) -> method.getName().equals("status")
-                        ? new ChunkVolume.VolumeStatus(volume.id(), volume.status().state(), bytes, bytes / 2)
+                (_, method, arguments) -> method.getName().equals(name)
+                        ? answer.get()
                         : method.invoke(volume, arguments));
     }
 }
