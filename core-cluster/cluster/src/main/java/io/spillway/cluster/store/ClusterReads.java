@@ -103,6 +103,9 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
             Optional<StoredContent> content = StoredContent.open(node, container.ref(),
                     ref.version().isEmpty() ? current(directory, container, stat) : stat);
             if (content.isPresent()) {
+                if (ref.version().isEmpty()) {
+                    content.get().askedByKey();
+                }
                 readNotes.note(context, container.ref(), version, content.get());
                 readNotes.flushIfFilling(node.directory(), node.threads());
                 return new Opened(container, content.get().through(tiered, context.principal()));

@@ -1,6 +1,7 @@
 package io.spillway.cluster.store;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -17,6 +18,7 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext.Principal;
@@ -56,6 +58,7 @@ final class StoredContent implements ObjectContent {
     private BooleanSupplier isCached = () -> false;
     private Optional<TieredRead> tiered = Optional.empty();
     private @Nullable LongConsumer firstRead;
+    private boolean byKey;
 
     private StoredContent(LocalNode node, ContainerRef container, ObjectStat stat) {
         this.node = node;
@@ -91,6 +94,11 @@ final class StoredContent implements ObjectContent {
         tieredReads = (copy, until) -> reads.open(principal, object, copy, until,
                 at -> new MetachunkReader(node, at));
         return this;
+    }
+
+    /** For a caller that named no version. If this one goes during the read, the caller should ask for the key again. */
+    void askedByKey() {
+        byKey = true;
     }
 
     /** Tells the offset at which reading begins, if it ever does. */
@@ -215,7 +223,12 @@ final class StoredContent implements ObjectContent {
         while (at == null || position >= end(at)) {
             leave();
             if (upcoming.isEmpty() && !page()) {
-                throw new ObjectStoreException.NoSuchVersion(stat.ref());
+                throw byKey
+                        ? new ObjectStoreException.Unavailable(
+                                ObjectRef.current(stat.ref().container(), stat.ref().key())
+                                        + " was overwritten or deleted during the read",
+                                Duration.ofSeconds(1))
+                        : new ObjectStoreException.NoSuchVersion(stat.ref());
             }
             at = upcoming.removeFirst();
             metachunk = at;

@@ -236,6 +236,23 @@ class StoreFaultsTest {
         assertThatExceptionOfType(ObjectStoreException.Damaged.class).isThrownBy(() -> read(way));
     }
 
+    /** A client takes "no such version" for a missing object, although the key had one all the time. */
+    @ParameterizedTest
+    @EnumSource
+    void aReadByKeyThatLosesItsVersionToAnOverwriteCanBeRetried(Way way) throws Exception {
+        put(body(10_000), StoreOnDisk.SINGLE);
+        try (ObjectContent byKey = node.store().get(CONTEXT, REF);
+                ObjectContent byVersion = node.store().get(CONTEXT, byKey.stat().ref())) {
+            Files.delete(chunkFiles().getFirst());
+            put(body(20_000), StoreOnDisk.SINGLE);
+
+            assertThatExceptionOfType(ObjectStoreException.Unavailable.class).isThrownBy(() -> drain(byKey, way))
+                    .withMessageContaining("overwritten or deleted");
+            assertThatExceptionOfType(ObjectStoreException.NoSuchVersion.class).isThrownBy(() -> drain(byVersion, way));
+        }
+        assertThat(read(way)).isEqualTo(body(20_000));
+    }
+
     @Test
     void aSmallPutIsOneCommand() throws Exception {
         put(body(METACHUNK), StoreOnDisk.SINGLE);

@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * An object opened for reading. It stays on the version that it was opened on: a later overwrite, delete or move to a
- * target does not show, or ends the read with an error, never with other bytes. Not for use by two threads at once.
+ * target does not show, or ends the read with an error, never with other bytes. If the caller named no version, that
+ * error is {@link ObjectStoreException.Unavailable}. Not for use by two threads at once.
  */
 public interface ObjectContent extends AutoCloseable {
     /** Bytes that a buffer should have room for so that they are read and checked without a copy. */

@@ -164,7 +164,7 @@ public interface ConcurrencyContract extends StoreFixture {
         try (ObjectContent content = store().get(tenant.context(), tenant.ref("key"))) {
             stat = content.stat();
             body = Tenant.drain(content, 10_000);
-        } catch (ObjectStoreException.Unavailable | ObjectStoreException.NoSuchVersion _) {
+        } catch (ObjectStoreException.Unavailable _) {
             return;
         }
         assertThat(body).isEqualTo(version(body.length - 100_000));
