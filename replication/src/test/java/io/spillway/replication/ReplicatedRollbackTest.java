@@ -10,6 +10,8 @@ import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.ContainerName;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.spillway.replication.SiteOnDisk.awaitEqual;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -62,8 +64,9 @@ class ReplicatedRollbackTest extends TwoSites {
         assertThat(b.contents(BUCKET)).isEqualTo(after);
     }
 
-    @Test
-    void aDeletedBucketComesBackAtBothSites() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeletedBucketComesBackAtBothSites(boolean secondaryHasDroppedIt) throws Exception {
         List<String> before = a.contents(BUCKET);
         Instant good = moment();
         for (int i = 0; i < 4; i++) {
@@ -72,6 +75,13 @@ class ReplicatedRollbackTest extends TwoSites {
         a.store().deleteContainer(SiteOnDisk.context(), new ContainerName(BUCKET));
         SiteOnDisk.await("the secondary deletes the bucket",
                 () -> b.node().directory().findContainer(new ContainerName(BUCKET)).isEmpty());
+        if (secondaryHasDroppedIt) {
+            SiteOnDisk.await("the secondary drops the bucket", () -> {
+                int _ = b.node().collector().run();
+                b.node().directory().driveOn();
+                return b.node().directory().findContainer(bucket).isEmpty();
+            });
+        }
 
         history.reopen(bucket);
         rollBack(good);

@@ -8,6 +8,9 @@ import java.util.Optional;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -38,6 +41,13 @@ public sealed interface HistoryCommand extends ContainerCommand {
 
     /** Takes a closed file into use again. */
     record ReopenFile(ContainerRef container, boolean following) implements HistoryCommand {}
+
+    /**
+     * Makes a following file for a bucket that was dropped here, and so refuses {@link FileCommand.CreateFile}. A rollback or a failover at
+     * the other site can bring such a bucket back. A file that is in use stays as it is.
+     */
+    record RecreateFile(ContainerRef container, AccountName account, ContainerName name,
+            ClusterId site) implements HistoryCommand {}
 
     record SeedProtection(ContainerRef container) implements HistoryCommand {}
 

@@ -89,6 +89,7 @@ final class TypeNames {
             Map.entry(HistoryCommand.RollBack.class, "roll-back"),
             Map.entry(HistoryCommand.PurgeHistory.class, "purge-history"),
             Map.entry(HistoryCommand.ReopenFile.class, "reopen-file"),
+            Map.entry(HistoryCommand.RecreateFile.class, "recreate-file"),
             Map.entry(HistoryCommand.SeedProtection.class, "seed-protection"),
             Map.entry(HistoryCommand.MarkUnprotected.class, "mark-unprotected"),
             Map.entry(HistoryCommand.PublishRecoveryPoint.class, "recovery-point"),

@@ -20,6 +20,7 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.UpkeepCommand;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
 
 /** Which command is applied by what, and which ones a closed container still takes. */
 final class ContainerApplier {
@@ -29,6 +30,10 @@ final class ContainerApplier {
     private ContainerApplier() {}
 
     static Outcome apply(Transaction tx, ContainerCommand command) {
+        if (tx.header().state == Header.State.DROPPED && command instanceof HistoryCommand.RecreateFile) {
+            // The other members have replaced their files at this entry, and repair fetches one of those.
+            throw new DamagedFileException("this node has an earlier file of bucket " + tx.header().ref);
+        }
         if (tx.header().state == Header.State.DROPPED
                 || (tx.header().state == Header.State.CLOSED && isWrite(command))) {
             return new Outcome.Refused(new Refusal.NoSuchContainer());
@@ -49,6 +54,7 @@ final class ContainerApplier {
         return switch (command) {
             case FileCommand.CreateFile _ -> tx.header().state == Header.State.CLOSED
                     && tx.header().level.isAtLeast(FormatLevel.V25) ? new Outcome.Closed() : new Outcome.Done();
+            case HistoryCommand.RecreateFile _ -> new Outcome.Done();
             case HistoryCommand.ReopenFile reopen -> reopen(tx, reopen);
             case HistoryCommand.ConfigureProtection configure -> ProtectionRow.configure(tx, configure);
             case HistoryCommand.RollBack back -> Rollbacks.apply(tx, back);
@@ -182,7 +188,7 @@ final class ContainerApplier {
     private static boolean isWrite(ContainerCommand command) {
         return switch (command) {
             case StreamCommand.ApplyDivergent _,ObjectCommand.MoveObject _ -> true;
-            case HistoryCommand.ReopenFile _,HistoryCommand.PurgeHistory _ -> false;
+            case HistoryCommand.RecreateFile _,HistoryCommand.ReopenFile _,HistoryCommand.PurgeHistory _ -> false;
             case HistoryCommand _ -> true;
             case TieringCommand.NoteRestore _,TieringCommand.CountReads _,TieringCommand.RetainVersions _ -> true;
             case StreamCommand.SettleDivergent _,UpkeepCommand.TrimOperations _,FileCommand.Handoff _ ->

@@ -82,7 +82,24 @@ public final class ContainerFiles implements AutoCloseable {
     }
 
     public void create(CreateFile command, LogPosition applied, long time) {
-        Path path = pathOf(command.container());
+        create(pathOf(command.container()), command, applied, time);
+    }
+
+    /** Makes a new file in place of whatever is left of a dropped one. */
+    public void recreate(CreateFile command, LogPosition applied, long time) {
+        ContainerRef ref = command.container();
+        Path next = pathOf(ref).resolveSibling(ref.value() + ".next");
+        try {
+            Database.deleteWithCompanions(next);
+            Files.deleteIfExists(remainsOf(ref));
+        } catch (IOException e) {
+            throw VolumeFailedException.making(next, e);
+        }
+        create(next, command, applied, time);
+        swap(ref, next);
+    }
+
+    private void create(Path path, CreateFile command, LogPosition applied, long time) {
         Path parent = Objects.requireNonNull(path.getParent(), "a container's file has a folder");
         try {
             if (!Files.isDirectory(parent)) {

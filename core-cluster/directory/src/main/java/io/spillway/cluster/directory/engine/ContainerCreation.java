@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -195,14 +196,16 @@ final class ContainerCreation {
         if (!(placed instanceof Outcome.Done)) {
             return placed;
         }
+        boolean following = entry.state() == ContainerEntry.State.CREATING_FOLLOWING;
         Outcome made = router.proposeHere(term,
                 new CreateFile(entry.ref(), entry.account(), entry.name(), router.settings().site(),
-                        entry.state() == ContainerEntry.State.CREATING_LOCKING,
-                        entry.state() == ContainerEntry.State.CREATING_FOLLOWING));
+                        entry.state() == ContainerEntry.State.CREATING_LOCKING, following));
         if (made instanceof Outcome.Closed) {
-            made = router.proposeHere(term,
-                    new HistoryCommand.ReopenFile(entry.ref(),
-                            entry.state() == ContainerEntry.State.CREATING_FOLLOWING));
+            made = router.proposeHere(term, new HistoryCommand.ReopenFile(entry.ref(), following));
+        } else if (following && made instanceof Outcome.Refused(Refusal.NoSuchContainer _)
+                && router.level().isAtLeast(FormatLevel.V25)) {
+            made = router.proposeHere(term, new HistoryCommand.RecreateFile(entry.ref(), entry.account(), entry.name(),
+                    router.settings().site()));
         }
         return made instanceof Outcome.Done ? router.proposeHere(term, new Activate(entry.ref())) : made;
     }

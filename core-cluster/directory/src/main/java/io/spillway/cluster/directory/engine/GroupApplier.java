@@ -23,6 +23,7 @@ import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
+import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.ObjectCommand;
@@ -34,6 +35,7 @@ import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerWork;
+import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.raft.BatchApplier;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
@@ -359,6 +361,8 @@ final class GroupApplier implements BatchApplier {
             if (operation.command() instanceof FileCommand.AbandonFile) {
                 files.containers().abandon(ref);
                 usage.forget(ref);
+            } else if (operation.command() instanceof HistoryCommand.RecreateFile again) {
+                recreateFile(position, again, operation.time().toEpochMilli());
             }
         }
         if (files.containers().isAbandoned(ref)) {
@@ -436,6 +440,18 @@ final class GroupApplier implements BatchApplier {
                 yield true;
             }
         };
+    }
+
+    /** The index decides, since members remove a dropped file at different times. A replay leaves a file alone that the index knows. */
+    private void recreateFile(LogPosition position, HistoryCommand.RecreateFile command, long time) {
+        ContainerRef ref = command.container();
+        if (files.index().known(ref) != WorkIndex.Known.MADE && !files.index().isAhead(ref, position.index())) {
+            files.containers().recreate(
+                    new CreateFile(ref, command.account(), command.name(), command.site(), false, true),
+                    new LogPosition(position.term(), position.index() - 1), time);
+            usage.forget(ref);
+            held.remove(ref);
+        }
     }
 
     private static List<byte[]> refuse(List<Operation> operations, Refusal refusal) {

@@ -24,6 +24,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.ObjectCommand.AbandonWrite;
 import io.spillway.cluster.directory.ObjectCommand.BeginWrite;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
@@ -38,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -135,6 +138,36 @@ class ContainerCreationTest {
         directory.garbage().settle(ref, List.of(notes.getFirst().id()));
         directory.driveOn();
         assertThat(directory.findContainer(ref)).as("drained").isEmpty();
+    }
+
+    /** The primary has rolled the deletion back, or has made a bucket of the same name and incarnation after a failover. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBucketThatWasDroppedHereCanBeAdoptedAgain(boolean fileIsGone) throws Exception {
+        ContainerRef ref = create(BUCKET);
+        ContainerEntry entry = directory.findContainer(ref).orElseThrow();
+        DirectoryGroup group = directory.router().only().orElseThrow();
+        Path file = group.files().containers().pathOf(ref);
+        directory.deleteContainer(ref).applied();
+        directory.driveOn();
+        assertThat(directory.findContainer(ref)).as("drained").isEmpty();
+        if (fileIsGone) {
+            group.flush();
+            assertThat(file).doesNotExist();
+        }
+
+        assertThat(directory.adoptContainer(entry)).isInstanceOf(Outcome.Created.class);
+
+        assertThat(directory.stream().isWriting(ref)).isFalse();
+        directory.stream().startWriting(ref, 0, Optional.empty());
+        directory.propose(writes.put(ref, "k", 0)).applied();
+        directory.propose(new HistoryCommand.RecreateFile(ref, ACCOUNT, BUCKET, directory.router().settings().site()))
+                .applied();
+        group.flush();
+        directory.close();
+        open();
+        assertThat(directory.findContainer(BUCKET)).map(ContainerEntry::ref).contains(ref);
+        assertThat(directory.candidates().current(ref, new ObjectKey("k"))).as("after a late repeat").isPresent();
     }
 
     @Test
