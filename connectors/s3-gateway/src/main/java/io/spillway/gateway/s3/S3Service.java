@@ -31,6 +31,7 @@ import io.spillway.gateway.s3.cors.Cors;
 import io.spillway.gateway.s3.encryption.DefaultEncryption;
 import io.spillway.gateway.s3.encryption.EncryptionHeaders;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.error.StoreErrors;
 import io.spillway.gateway.s3.form.PostForm;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.SiteDoor;
@@ -43,6 +44,7 @@ import io.spillway.gateway.s3.multipart.UploadListings;
 import io.spillway.gateway.s3.multipart.Uploads;
 import io.spillway.gateway.s3.notification.Notifications;
 import io.spillway.gateway.s3.object.CopyObject;
+import io.spillway.gateway.s3.object.CopySource;
 import io.spillway.gateway.s3.object.DeleteObjects;
 import io.spillway.gateway.s3.object.DescribeObject;
 import io.spillway.gateway.s3.object.ReadObject;
@@ -229,9 +231,13 @@ final class S3Service implements GatewayServer.Operations {
         if (configuration.tls().isEmpty() && !configuration.customerKeysOverHttp()) {
             EncryptionHeaders.refuseCustomerKeys(call.headers());
         }
-        return RequestPayment.isCharged(call)
-                ? dispatch(call).with("x-amz-request-charged", "requester")
-                : dispatch(call);
+        try {
+            return RequestPayment.isCharged(call)
+                    ? dispatch(call).with("x-amz-request-charged", "requester")
+                    : dispatch(call);
+        } catch (ObjectStoreException.NoSuchVersion e) {
+            throw call.query().has("versionId") || CopySource.namesVersion(call) ? e : StoreErrors.replaced(e);
+        }
     }
 
     private S3Response read(S3Call call) throws S3Exception, ObjectStoreException {

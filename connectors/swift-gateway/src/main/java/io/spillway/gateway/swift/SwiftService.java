@@ -21,6 +21,7 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.gateway.s3.access.S3Access;
 import io.spillway.gateway.s3.error.S3Exception;
+import io.spillway.gateway.s3.error.StoreErrors;
 import io.spillway.gateway.s3.http.Frontend;
 import io.spillway.gateway.s3.operation.S3Operation;
 import io.spillway.gateway.s3.operation.S3Response;
@@ -177,6 +178,9 @@ public final class SwiftService implements Frontend {
         } catch (SwiftException e) {
             return refusal(call.head(), e, tokenless);
         } catch (ObjectStoreException e) {
+            if (e instanceof ObjectStoreException.NoSuchVersion gone && !call.head().query().has("version-id")) {
+                throw StoreErrors.replaced(gone);
+            }
             SwiftException error = SwiftException.of(e);
             if (error.status() >= 500) {
                 throw e;

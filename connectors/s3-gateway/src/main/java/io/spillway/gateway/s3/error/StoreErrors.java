@@ -19,6 +19,12 @@ public final class StoreErrors {
 
     private StoreErrors() {}
 
+    /** For a request that named no version, and lost the one that it had found. Clients would take "no such version" for a missing object. */
+    public static ObjectStoreException replaced(ObjectStoreException.NoSuchVersion cause) {
+        return new ObjectStoreException.Unavailable("the object was overwritten or deleted during the request",
+                Duration.ofSeconds(1), cause);
+    }
+
     public static S3Exception translate(ObjectStoreException e) {
         return switch (e) {
             // As S3 answers when the key of an object is gone.

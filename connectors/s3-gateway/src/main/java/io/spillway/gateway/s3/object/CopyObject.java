@@ -77,7 +77,10 @@ public final class CopyObject {
             return call.header("x-spillway-delete-source").equals(Optional.of("true"))
                     ? store.move(EncryptionHeaders.ofWrite(call), request)
                     : store.copy(EncryptionHeaders.ofWrite(call), request);
-        } catch (ObjectStoreException.NoSuchVersion _) {
+        } catch (ObjectStoreException.NoSuchVersion e) {
+            if (request.source().version().isEmpty()) {
+                throw e;
+            }
             throw new S3Exception(S3ErrorCode.PRECONDITION_FAILED,
                     "The copy's source was replaced after its conditions had been checked");
         }

@@ -33,6 +33,10 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
         return new CopySource(conditions.any() ? stat.ref() : source, stat, source.version().isPresent());
     }
 
+    public static boolean namesVersion(S3Call call) throws S3Exception {
+        return call.header("x-amz-copy-source").filter(source -> source.contains(VERSION)).isPresent();
+    }
+
     private static ObjectStat stat(S3Call call, ObjectReader objects, ObjectRef source)
             throws S3Exception, ObjectStoreException {
         try {
