@@ -1,5 +1,6 @@
 package io.spillway.replication;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -8,6 +9,13 @@ import java.util.Optional;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.store.ArrivingChunks;
+import io.spillway.line.TransferMemory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +77,7 @@ class ReplicatedRollbackTest extends TwoSites {
     void aDeletedBucketComesBackAtBothSites(boolean secondaryHasDroppedIt) throws Exception {
         List<String> before = a.contents(BUCKET);
         Instant good = moment();
+        WriteId uncommitted = arriveWithoutCommit();
         for (int i = 0; i < 4; i++) {
             a.delete(BUCKET, "k" + i, Optional.empty());
         }
@@ -89,5 +98,22 @@ class ReplicatedRollbackTest extends TwoSites {
                 () -> b.node().directory().findContainer(new ContainerName(BUCKET)).isPresent());
         awaitEqual(a, b, BUCKET);
         assertThat(b.contents(BUCKET)).isEqualTo(before);
+        assertThat(b.node().arriving().waiting(bucket, uncommitted)).as("its file may have been swept").isEmpty();
+    }
+
+    /** Leaves the secondary with the bytes of a version that no section commits. */
+    private WriteId arriveWithoutCommit() throws Exception {
+        byte[] body = bytes(100_000, 1);
+        ObjectStat known = a.store().stat(SiteOnDisk.context(),
+                ObjectRef.current(new ContainerName(BUCKET), new ObjectKey("k1")));
+        var blocks = a.node().directory().metachunks(bucket, known.version(), 0, 1).getFirst().blocks();
+        VersionId version = VersionId.parse("ab".repeat(16));
+        assertThat(b.node().arriving().take(b.node().directory().findContainer(bucket).orElseThrow(), version,
+                new ArrivingChunks.Piece(new ObjectKey("brief"), body.length, known.storagePolicy(), 0, 0, body.length,
+                        blocks, 0),
+                ByteBuffer.wrap(body), TransferMemory.NODE)).isTrue();
+        WriteId write = b.node().directory().stream().arrival(bucket, version).write();
+        assertThat(b.node().arriving().waiting(bucket, write)).isPresent();
+        return write;
     }
 }

@@ -354,6 +354,8 @@ public final class ChangeReceiver {
             // A rollback may have brought a deleted bucket back.
             if (directory.findContainer(container.ref()).filter(known -> known.state() != ContainerEntry.State.DRAINING
                     || !directory.levels().current().isAtLeast(FormatLevel.V25)).isEmpty()) {
+                // A dropped bucket's file no longer tells which of its arrivals were swept as orphans.
+                chunks.forget(container.ref()::equals);
                 problem(directory.adoptContainer(container)).ifPresent(problem -> problems.put(name,
                         kept.contains(name)
                                 ? "the other site keeps the copy of a deleted bucket of this name; to have this one"
