@@ -235,6 +235,37 @@ class ChangeOverTest extends TwoSites {
         assertThat(b.pair().status().orElseThrow().complete()).isBeforeOrEqualTo(written);
     }
 
+    @Test
+    void theRecoveryPointWaitsForTheLastPageOfAnInitialSync() throws Exception {
+        a.pairWith(b, "*");
+        b.fail((_, _) -> {
+            throw new IOException("cut off");
+        });
+        a.create(BUCKET);
+        Instant first = a.put(BUCKET, "z", text("on the last page")).modified();
+        a.putAll(BUCKET, 1_100, i -> "k" + i, _ -> text("small"));
+        AtomicInteger heldBack = new AtomicInteger();
+        b.fail((call, message) -> {
+            if (message.length > 5_000 && hasFirstPage(b)) {
+                heldBack.incrementAndGet();
+                throw new IOException("the line drops large messages");
+            }
+            return call.run();
+        });
+        await("the second page is sent", () -> heldBack.get() > 1);
+
+        assertThat(holds(b, "z")).isFalse();
+        assertThat(a.pair().status().orElseThrow().complete()).isBeforeOrEqualTo(first);
+    }
+
+    private static boolean hasFirstPage(SiteOnDisk site) throws IOException {
+        try {
+            return holds(site, "k0");
+        } catch (Exception e) {
+            throw new IOException(e);
+        }
+    }
+
     /** Clients must not wait for long because a person has asked for the writes elsewhere. */
     @Test
     void theWritesStayIfTheOtherSiteIsLostBeforeTheyAreOffered() throws Exception {

@@ -171,9 +171,14 @@ public final class Replicator implements AutoCloseable {
         }
         retrieval.due(now).forEach(this::send);
         Map<ContainerRef, Instant> due = new HashMap<>();
+        // A bucket that was just announced has no pending changes, and the other site has not yet said what it lacks.
+        sending.stream().filter(container -> !sender.progress().containsKey(container))
+                .forEach(container -> due.put(container, behind.getOrDefault(container, lastLook)));
         for (ContainerRef container : due()) {
+            // During an initial sync the other site has the latest changes, but not all earlier objects.
             Instant there = Optional.ofNullable(sender.progress().get(container))
-                    .map(progress -> progress.there().complete()).orElse(Instant.EPOCH);
+                    .filter(progress -> progress.there().whole()).map(progress -> progress.there().complete())
+                    .orElse(Instant.EPOCH);
             Instant since = behind.getOrDefault(container, lastLook);
             due.put(container, there.isAfter(since) ? there : since);
             send(container);
