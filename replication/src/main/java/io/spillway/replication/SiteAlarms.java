@@ -37,6 +37,8 @@ final class SiteAlarms {
     private final PeerOutageAlarm silence;
     private final Instant begun;
     private Instant tidied;
+    /** When the secondary last refused no bucket. */
+    private Instant accepted;
 
     SiteAlarms(SiteContext members, SiteRoles roles, Replicator replicator, DivergentWrites leftBehind,
             SettingsSync settings, PeerOutageAlarm silence) {
@@ -49,6 +51,7 @@ final class SiteAlarms {
         this.silence = silence;
         this.begun = members.clock().instant();
         this.tidied = begun;
+        this.accepted = begun;
     }
 
     /** Raises and clears alarms until its thread is interrupted. */
@@ -83,6 +86,7 @@ final class SiteAlarms {
         lookAtTargets(site);
         lookAtFunctions(site);
         lookAtLeft(site);
+        lookAtRefused(site, late);
         settings.problem().ifPresentOrElse(problem -> alarms.raise(ofSettings(site), problem),
                 () -> alarms.clear(ofSettings(site)));
         if (begun.isBefore(late)) {
@@ -112,6 +116,19 @@ final class SiteAlarms {
                     + " and the reasons");
         } else {
             alarms.clear(ofLate(site));
+        }
+    }
+
+    /** The recovery point does not wait for such a bucket, so the alarm for lag stays quiet. */
+    private void lookAtRefused(Site site, Instant late) {
+        List<String> names = site.role() == Role.WRITES ? replicator.refusedNames() : List.of();
+        if (names.isEmpty()) {
+            accepted = members.clock().instant();
+            alarms.clear(ofBuckets(site));
+        } else if (accepted.isBefore(late)) {
+            alarms.raise(ofBuckets(site), "the secondary does not accept bucket " + names.getFirst()
+                    + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " more")
+                    + "; spillway site status tells why");
         }
     }
 
@@ -164,6 +181,7 @@ final class SiteAlarms {
     void clear(Site site) {
         alarms.clear(subject(site));
         alarms.clear(ofLate(site));
+        alarms.clear(ofBuckets(site));
         alarms.clear(ofLeft(site));
         alarms.clear(ofFunctions(site));
         alarms.clear(ofTargets(site));
@@ -176,6 +194,10 @@ final class SiteAlarms {
 
     private static String ofLate(Site site) {
         return subject(site) + ", late objects";
+    }
+
+    private static String ofBuckets(Site site) {
+        return subject(site) + ", buckets";
     }
 
     private static String ofTargets(Site site) {

@@ -387,7 +387,7 @@ public final class ChangeReceiver {
             case Outcome.Refused(Refusal.NameTaken(AccountName owner)) ->
                 Optional.of("the other site has another bucket of this name, of account " + owner);
             case Outcome.Refused(Refusal.ContainerNotEmpty _) ->
-                Optional.of("it is deleted at the other site, and not everything in it has gone here yet");
+                Optional.of("it is deleted at the primary, and the secondary still has objects in it");
             case Outcome.Refused(Refusal refusal) -> Optional.of(refusal.reason());
             case Outcome.Unknown(String reason) -> Optional.of(reason);
         };

@@ -253,10 +253,14 @@ public final class Replicator implements AutoCloseable {
                 .isEmpty();
     }
 
-    /** The other site has removed a deleted bucket when that was empty there, and asks for no more of its changes. */
-    private void leaveDeleted(Set<String> stillThere) throws ObjectStoreException {
+    /**
+     * The other site has removed a deleted bucket when that was empty there, and asks for no more of its changes.
+     *
+     * @param announced buckets that it still takes for existing; its answer says nothing of one that was deleted since
+     */
+    private void leaveDeleted(Set<ContainerRef> announced, Set<String> stillThere) throws ObjectStoreException {
         for (ContainerRef container : changed()) {
-            if (isDeleted(container) && directory.findContainer(container)
+            if (!announced.contains(container) && isDeleted(container) && directory.findContainer(container)
                     .filter(entry -> stillThere.contains(entry.name().value())).isEmpty()) {
                 stream.leave(container, ChangeSender.FOLLOWER);
                 stream.leave(container, Section.SINCE_CHOSEN);
@@ -366,6 +370,11 @@ public final class Replicator implements AutoCloseable {
         return refused.containsKey(container);
     }
 
+    public List<String> refusedNames() {
+        return refused.keySet().stream().flatMap(container -> directory.findContainer(container).stream())
+                .map(container -> container.name().value()).sorted().toList();
+    }
+
     /** Whether the other site is about to get a bucket, and nothing speaks against it. */
     public boolean isComing(Site site, ContainerEntry container) throws ObjectStoreException {
         return site.role() == Role.WRITES && chosen.isSent(site, container) && !isRefused(container.ref());
@@ -443,7 +452,9 @@ public final class Replicator implements AutoCloseable {
             }
         }
         chosen.hearOfCopies(copied, kept);
-        leaveDeleted(troubles.keySet());
+        Set<ContainerRef> announced = new HashSet<>(others);
+        sent.forEach(container -> announced.add(container.ref()));
+        leaveDeleted(announced, troubles.keySet());
         Map<String, String> ofGone = new TreeMap<>(troubles);
         sent.forEach(container -> ofGone.remove(container.name().value()));
         stillThere = ofGone;

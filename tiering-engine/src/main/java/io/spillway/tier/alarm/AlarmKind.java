@@ -104,6 +104,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
             // The second site.
             new AlarmKind(CRITICAL, "(site [^,]+)(?:, late objects)?(, namespace \\S+)?", "/sites",
                     "replication with $1$2 is behind: a failover would lose changes", "Check the other site, and the network to it"),
+            new AlarmKind(CRITICAL, "(site [^,]+), buckets(.*)", "/sites",
+                    "selected buckets do not reach $1$2: a failover would lose them", "Follow the advice of site status, or deselect them"),
             new AlarmKind(WARNING, "(site [^,]+), settings(.*)", "/sites",
                     "settings differ from $1$2: a failover would lose or undo some", "Resolve the differences"),
             new AlarmKind(WARNING, "(site [^,]+), left behind(.*)", "/sites",

@@ -12,6 +12,7 @@ class AlarmNoticeTest {
     @CsvSource(delimiter = '|', textBlock = """
             site b                              | critical | /sites               | replication with site b is behind
             site b, late objects, namespace lab | critical | /sites               | site b, namespace lab is behind
+            site b, buckets, namespace lab      | critical | /sites               | do not reach site b, namespace lab
             site b, settings, namespace lab     | warning  | /sites               | settings differ from site b, namespace lab
             site of policy p                    | warning  | /policies            | policy p replicates nothing
             object lock of bucket b in target t | warning  | /targets             | not locked in target t
