@@ -167,6 +167,11 @@ public final class NodeRestore {
             try (var targets = new RestoreTargets(from, keys, master, recovery, plain, kept.plain())) {
                 restored = restore(data, identity, from, targets, chunks, secrets, purpose);
             }
+            AccountKeys own = AccountKeys.open(data, master, random, clock);
+            if (kept.recoveryKey().isPresent() && own.recovery().isEmpty()) {
+                // No target had a key for it to open, but the operator relies on it for later ones.
+                own.take(kept.recoveryKey().get(), List.of(), Map.of());
+            }
             switch (purpose) {
                 case Purpose.Node _,Purpose.View _ -> {
                     // Last, since what is written on disks elsewhere outlives a restore that is refused.

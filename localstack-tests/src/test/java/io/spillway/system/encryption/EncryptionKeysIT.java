@@ -241,4 +241,23 @@ class EncryptionKeysIT {
                 "--master-key", folder.resolve("old/master.key"), "--data", folder.resolve("new")))
                 .matches(run -> run.code() == 1 && run.err().contains("--recovery-key"));
     }
+
+    @Test
+    void aRestoreKeepsARecoveryKeyThatHadNothingToOpenYet() throws Exception {
+        Path plain = folder.resolve("plain");
+        Path paper = folder.resolve("paper");
+        try (Site site = new Site(Site.on(folder.resolve("old"))).withBucket()) {
+            Files.writeString(paper, site.ask("key", "recovery", "rotate", "--yes").get("recoveryKey").asText());
+            site.ask("target", "add", "plain", "--type", "directory", "--path", plain);
+            site.ask("backup", "--to", "plain");
+        }
+        CommandProcess restored = CommandProcess.within("restore", "--yes", "--from", "plain", "--type", "directory",
+                "--path", plain, "--recovery-key", paper, "--trust-plain-backups", "--data", folder.resolve("new"));
+        assertThat(restored.out()).as(restored.err()).contains("restored from target plain");
+
+        try (Site site = new Site(Site.on(folder.resolve("new")))) {
+            CommandProcess check = site.run("key", "recovery", "check", "--recovery-key", paper);
+            assertThat(check.code()).as(check.err()).isZero();
+        }
+    }
 }
