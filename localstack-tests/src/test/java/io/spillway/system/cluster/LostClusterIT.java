@@ -164,8 +164,9 @@ class LostClusterIT {
                 () -> CommandProcess.within("lost", "--data", data).code() == 4);
         assertThatThrownBy(() -> nodes.restart(1)).hasMessageContaining("the cluster was recovered");
 
-        start(machine(1, "second", 1).joining(nodes.invitation("invite")));
+        // Only a leader with the cluster secret admits a peer, so the node without it comes last.
         ApplianceProcess third = start(machine(2, "third", 2).with(peers()));
+        start(machine(1, "second", 1).joining(nodes.invitation("invite")));
         awaitRedundancy(data);
         survivor.kill();
         assertReadable(third, data);
