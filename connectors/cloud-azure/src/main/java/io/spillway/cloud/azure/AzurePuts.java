@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,9 +53,14 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
         String id = UUID.randomUUID().toString();
         boolean whole = source.length() < CloudStore.MULTIPART_THRESHOLD;
         Optional<CloudException> refusal = Optional.empty();
+        Predicate<AzureBlob> accepted = blob -> blob.metadata(PUT).equals(Optional.of(id));
         try {
             if (whole) {
-                putWhole(key, source, tier, conditions(condition), id);
+                BlockId sent = putWhole(key, source, tier, conditions(condition), id);
+                if (condition instanceof PutCondition.Always) {
+                    // Concurrent puts of the same bytes replace each other, and all have succeeded.
+                    accepted = blob -> blob.metadata(AzureReads.WHOLE).equals(Optional.of(sent.name()));
+                }
             } else {
                 var commit = new BlockBlobCommitBlockListOptions(stage(key, source, journal))
                         .setTier(AccessTier.fromString(tier.toString()))
@@ -73,7 +79,7 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
             journal.clear();
             throw e;
         }
-        Optional<StoredObject> stored = confirm(key, id, condition);
+        Optional<StoredObject> stored = confirm(key, accepted, condition);
         if (stored.isEmpty()) {
             throw refusal.orElseGet(() -> new CloudException.OutcomeUnknown(
                     container.doing("storing", key) + ": the blob was replaced or deleted at once"));
@@ -89,11 +95,12 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
         return stored.get();
     }
 
-    /** Describes the blob, if it is this put's. */
-    private Optional<StoredObject> confirm(CloudKey key, String id, PutCondition condition) throws CloudException {
+    /** Describes the blob, if the put accepts it as its result. */
+    private Optional<StoredObject> confirm(CloudKey key, Predicate<AzureBlob> accepted, PutCondition condition)
+            throws CloudException {
         try {
             AzureBlob blob = reads.find(CloudRef.newest(key));
-            if (!blob.metadata(PUT).equals(Optional.of(id))) {
+            if (!accepted.test(blob)) {
                 return Optional.empty();
             }
             if (!(condition instanceof PutCondition.IfAbsent)) {
@@ -116,7 +123,8 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
         };
     }
 
-    private void putWhole(CloudKey key, CloudSource source, AzureTier tier, BlobRequestConditions conditions, String id)
+    private BlockId putWhole(CloudKey key, CloudSource source, AzureTier tier, BlobRequestConditions conditions,
+            String id)
             throws CloudException, IOException {
         var bytes = new SourceStretch(key, source, 0, source.length());
         BlockId digest = BlockId.of(0, bytes);
@@ -129,6 +137,7 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
         try (Lane.Slot slot = lane.takeIfLarge(source.length())) {
             send(slot, key, "", headers, bytes, Effect.VISIBLE);
         }
+        return digest;
     }
 
     /** Sends the blocks that the service lacks, and returns the names of all. */

@@ -1,6 +1,9 @@
 package io.spillway.cloud.azure;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.ChecksumCalculation;
@@ -63,6 +66,20 @@ final class ServiceFaultsTest extends FakeScenario {
         assertThat(evidence).isEqualTo(ChecksumCalculation.like(evidence, source));
         assertThat(delete(stored.ref())).isInstanceOf(Removal.Gone.class);
         assertThat(azure.billed()).isEmpty();
+    }
+
+    /** Concurrent moves each store the copy of their account's key. */
+    @Test
+    void concurrentPutsOfTheSameBytesAllSucceed() throws Exception {
+        Callable<StoredObject> put = () -> putPack(new PatternSource(1000, 1), PutCondition.ALWAYS);
+
+        try (var threads = Executors.newFixedThreadPool(8)) {
+            for (var stored : threads.invokeAll(Collections.nCopies(32, put))) {
+                assertThat(stored.get().length()).isEqualTo(1000);
+            }
+        }
+
+        assertThat(azure.billed()).hasSize(1);
     }
 
     @Test
