@@ -18,6 +18,7 @@ final class SiteActions {
     static final List<Action> ALL = List.of(
             new Action("pair", 20, on -> on.plan.sites() == 2 && on.pairing.isEmpty(), Deployment::pair),
             new Action("cut", 3, on -> on.pairing.isPresent(), SiteActions::cut),
+            new Action("delete-bucket", 3, SiteActions::canPromote, SiteActions::deleteBucket),
             new Action("drill", 2, SiteActions::canPromote, SiteActions::drill),
             new Action("switch-over", 7, SiteActions::canPromote, on -> switchOver(on, "site promote --yes")),
             new Action("fail-back", 5, on -> canPromote(on) && !on.has(Feature.UNREPLICATED_BUCKETS),
@@ -37,6 +38,31 @@ final class SiteActions {
         ClientActions.work(on);
         OperatorActions.tier(on);
         link.cut = false;
+    }
+
+    /** Empties and deletes a replicated bucket at once, so that its deletion can overtake those of its objects. */
+    private static void deleteBucket(Deployment on) throws Exception {
+        var bucket = new ModelBucket(on.any(on.tenants), on.newName("both") + "-deleted");
+        bucket.create(on.primary);
+        for (int i = 0; i < 4; i++) {
+            ClientActions.put(on, bucket, "hot/" + i);
+        }
+        on.synchronise();
+        Thrasher.require(on.model.violations(on.secondary(), bucket, _ -> false));
+        Relay link = on.pairing.orElseThrow().link();
+        link.cut = on.random.nextBoolean();
+        on.note("delete " + bucket + (link.cut ? " while the link is cut" : ""));
+        for (String key : bucket.keys()) {
+            bucket.delete(on.primary, key);
+        }
+        bucket.tenant.client.change(on.primary, "DELETE", "/" + bucket.name, "");
+        link.cut = false;
+        Unavailable.await("the deletion of " + bucket + " at the secondary",
+                () -> bucket.existence.probe.read(on.secondary()), Fact.ABSENT::equals);
+        on.secure();
+        // No later failover or restore may bring it back.
+        on.model.deny("finding the deleted bucket " + bucket,
+                site -> bucket.existence.probe.read(site).equals(Fact.PRESENT));
     }
 
     private static void drill(Deployment on) throws Exception {
