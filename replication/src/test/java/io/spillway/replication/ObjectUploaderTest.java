@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -205,7 +206,8 @@ class ObjectUploaderTest extends TwoSites {
 
     private Section unsent() throws Exception {
         return a.node().directory().stream().next(bucket(), new Section.Ask(Section.SITE,
-                b.node().directory().stream().standing(bucket()), List.of(), Map.of(), Map.of(), MIB, Long.MAX_VALUE))
+                b.node().directory().stream().standing(bucket()), List.of(), Map.of(), Map.of(), MIB, Long.MAX_VALUE,
+                Optional.empty()))
                 .orElseThrow();
     }
 

@@ -54,7 +54,8 @@ class ReplicatedRenamesTest extends TwoSites {
                 }
             }
             Optional<Section> next = a.node().directory().stream().next(bucket, new Section.Ask(Section.SITE,
-                    b.node().directory().stream().standing(bucket), List.of(), Map.of(), Map.of(), 1_700, 0));
+                    b.node().directory().stream().standing(bucket), List.of(), Map.of(), Map.of(), 1_700, 0,
+                    Optional.empty()));
             if (next.isPresent()) {
                 assertThat(b.node().directory().stream().take(bucket, next.get(), List.of()).late()).isZero();
                 assertThat(keys(b)).hasSize(OBJECTS);

@@ -52,7 +52,7 @@ public final class ChangeSender {
     private final Predicate<ContainerRef> strict;
     private final SharedTargets shared;
     private final Map<ContainerRef, Progress> progress = new ConcurrentHashMap<>();
-    /** Where the last list of a container ended; empty at its end. */
+    /** Where the last list of a container ended; empty at its end, and absent until the one that {@link #listAgain} wants is sent. */
     private final Map<ContainerRef, Optional<Mark>> listed = new ConcurrentHashMap<>();
     /** The targets that this site had when it knew of all remote objects of a container that the other one reads. */
     private final Map<ContainerRef, Set<String>> compared = new ConcurrentHashMap<>();
@@ -451,8 +451,11 @@ public final class ChangeSender {
     private Optional<Section> next(ContainerRef container, Progress now, List<LateSlot> wanted,
             Map<VersionId, String> unsendable) throws ObjectStoreException {
         Map<String, String> readable = shared.both().orElse(Map.of());
-        return stream().next(container,
-                new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.most(), transfers.sectionData()));
+        // Not for a stretch that listAgain wants: the other site has ended its initial sync, and would refuse the section.
+        boolean mayOmit = listed.containsKey(container) && levelThere >= FormatLevel.V25.number()
+                && directory.levels().current().isAtLeast(FormatLevel.V25);
+        return stream().next(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.most(),
+                transfers.sectionData(), Optional.of(true).filter(_ -> mayOmit)));
     }
 
     /** Starts on the bytes of the section after this one, so that the line stays full while this one is committed. */

@@ -38,9 +38,11 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * @param stretch a part of the container that is listed in full, if any
  * @param settings of the container itself, if they may have changed
  * @param renamed versions that have left the slots of the items for other keys; absent if there are none
+ * @param omitsAfter present if changes to keys after this mark are left to later stretches. The section then counts only for a
+ *        container whose initial sync stands exactly there, since any other would never get those changes.
  */
 public record Section(List<Epoch> epochs, long from, long to, Instant complete, Optional<Stretch> stretch,
-        Optional<Settings> settings, List<Item> items, Optional<List<Renamed>> renamed) {
+        Optional<Settings> settings, List<Item> items, Optional<List<Renamed>> renamed, Optional<Mark> omitsAfter) {
     /** What is set aside for a person to decide over is no rule's; it goes after a hundred years. */
     public static final Duration LEFT_BEHIND = Duration.ofDays(36_500);
     /** Follows a container from where this site was chosen, so that what clients did since is known when a person decides. */
@@ -69,7 +71,7 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
-        if (encrypted().anyMatch(head -> Envelope.level(head.attributes()) == FormatLevel.V25)
+        if (omitsAfter.isPresent() || encrypted().anyMatch(head -> Envelope.level(head.attributes()) == FormatLevel.V25)
                 || settings.flatMap(Settings::documents).stream().flatMap(documents -> documents.entrySet().stream())
                         .anyMatch(document -> BucketAccess.needsLevel25(document.getKey(), document.getValue()))) {
             return FormatLevel.V25;
@@ -230,9 +232,10 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
      * @param readable fingerprints of the targets that the site reads too, by name
      * @param most bytes of the section; an item more may be in it
      * @param data bytes of objects that may have to go before the section; a few objects always may
+     * @param mayOmit present if the section may have {@link Section#omitsAfter}
      */
     public record Ask(String follower, Standing there, List<LateSlot> again, Map<VersionId, String> unsendable,
-            Map<String, String> readable, int most, long data) {
+            Map<String, String> readable, int most, long data, Optional<Boolean> mayOmit) {
         public Ask {
             readable = Map.copyOf(readable);
             again = List.copyOf(again);

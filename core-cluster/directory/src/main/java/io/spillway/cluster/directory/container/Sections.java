@@ -49,6 +49,8 @@ final class Sections {
     private static final int OUTLINE = 1_200;
     /** Left free in the follower's log entry, which also says where an object's bytes are there. */
     private static final int ARRIVAL = 300;
+    /** Changes that an initial sync will list anyway take at most one part in so many of a section. */
+    private static final int REPEATED_SHARE = 8;
     /** Ends a stretch before its first slot. */
     private static final Mark START = new Mark(new ObjectKey("\u0001"), 0);
 
@@ -67,6 +69,7 @@ final class Sections {
     /** Of objects whose bytes go before the section. */
     private long apartBytes;
     private int apart;
+    private Optional<Mark> omitsAfter = Optional.empty();
 
     private record Place(ObjectKey key, VersionId slot) {}
 
@@ -86,7 +89,7 @@ final class Sections {
         for (int most = ask.most();; most /= 2) {
             Optional<Section> next = new Sections(file,
                     new Ask(ask.follower(), ask.there(), ask.again(), ask.unsendable(), ask.readable(), most,
-                            ask.data()))
+                            ask.data(), ask.mayOmit()))
                     .next();
             // A limit of 1 leaves one item, and 0 only the settings.
             int least = next.filter(section -> section.settings().isPresent() && !section.items().isEmpty()).isPresent()
@@ -103,7 +106,7 @@ final class Sections {
     /** The object that a slot holds, for a site that lacks it; empty if none is here, or not a sound one. */
     static Optional<Item.Version> lend(Database file, ObjectKey key, VersionId slot) {
         Ask all = new Ask("", StreamRow.standing(file, Header.load(file)), List.of(), Map.of(), Map.of(),
-                Integer.MAX_VALUE, 0);
+                Integer.MAX_VALUE, 0, Optional.empty());
         Sections sections = new Sections(file, all);
         return VersionTable.narrow(file, key, slot).map(sections::item).filter(Item.Version.class::isInstance)
                 .map(Item.Version.class::cast);
@@ -150,7 +153,7 @@ final class Sections {
             settings |= change.slot().isEmpty();
             // Counted, so that the smallest section holds the settings alone.
             bytes += change.slot().isEmpty() ? 1 : 0;
-            change.slot().ifPresent(slot -> tell(slot.key(), slot.publicId().orElse(VersionId.NULL)));
+            change.slot().ifPresent(slot -> tellChanged(slot.key(), slot.publicId().orElse(VersionId.NULL)));
         }
         if (to == header.lastChange) {
             ask.again().stream().takeWhile(_ -> !isFull()).forEach(late -> tell(late.key(), late.slot()));
@@ -163,6 +166,20 @@ final class Sections {
                 : Optional.of(section(to, settings ? Optional.of(settings(file, header)) : Optional.empty(), stretch));
     }
 
+    /**
+     * An initial sync sends a new key twice: as a change, and when its listing gets there. Under writes at half the link's rate the
+     * listing would never reach the end, so a burst of such changes is left to it.
+     */
+    private void tellChanged(ObjectKey key, VersionId slot) {
+        Optional<Mark> listed = ask.there().seeded();
+        if (ask.mayOmit().isPresent() && bytes > ask.most() / REPEATED_SHARE
+                && listed.filter(mark -> compare(key, mark.key()) > 0).isPresent()) {
+            omitsAfter = listed;
+        } else {
+            tell(key, slot);
+        }
+    }
+
     private Section section(long to, Optional<Settings> settings, Optional<Stretch> stretch) {
         // Nothing has happened between the last change and now.
         Instant complete = Instant.ofEpochMilli(to == header.lastChange ? header.time : ChangeTable.timeOf(file, to));
@@ -171,7 +188,7 @@ final class Sections {
         boolean rejoins = !ask.there().epochs().equals(epochs) && DivergentTable.exists(file);
         return new Section(epochs, ask.there().position(), to, complete, stretch,
                 rejoins ? Optional.of(settings(file, header)) : settings, items,
-                renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())));
+                renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())), omitsAfter);
     }
 
     /** Lists slots behind a mark, as many as there is room for, and those that the other site is to keep as they are. */

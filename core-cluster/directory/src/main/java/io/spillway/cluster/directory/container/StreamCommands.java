@@ -71,8 +71,10 @@ final class StreamCommands {
         // What is listed again to a container that has it all mends a difference.
         boolean listed = section.stretch().flatMap(Stretch::after)
                 .map(after -> stream.whole() || after.equals(stream.seeded())).orElse(true);
+        // After a lost answer, the listing is further here than the other site believes.
+        boolean getsOmitted = section.omitsAfter().map(mark -> mark.equals(stream.seeded())).orElse(true);
         // An empty container has no past of its own.
-        return next && listed && !isKept(tx) && (section.from() == 0
+        return next && listed && getsOmitted && !isKept(tx) && (section.from() == 0
                 || section.from() <= Section.common(ChangeTable.allEpochs(tx.file()), section.epochs()));
     }
 

@@ -1,0 +1,141 @@
+package io.spillway.replication;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.Section.Standing;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** An initial sync while clients write. Writes are counted for each section, so the machine's speed does not matter. */
+class InitialSyncTest extends TwoSites {
+    /** Of the sections that a test carries over itself: ten objects. */
+    private static final int SECTION_BYTES = 10_000;
+
+    private ContainerRef bucket;
+    private final AtomicInteger written = new AtomicInteger();
+
+    private static String key(int number) {
+        return "k%06d".formatted(number);
+    }
+
+    private void append(int count, int size) throws Exception {
+        int first = written.getAndAdd(count);
+        a.putAll(BUCKET, count, i -> key(first + i), i -> bytes(size, first + i));
+    }
+
+    /** The sites are not paired, so only the test carries sections. */
+    private Standing begin(int objects) throws Exception {
+        a.create(BUCKET);
+        append(objects, 10);
+        var entry = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow();
+        bucket = entry.ref();
+        var _ = b.node().directory().adoptContainer(entry).applied();
+        a.node().directory().stream().follow(bucket, Section.SITE);
+        return take(next(b.node().directory().stream().standing(bucket)));
+    }
+
+    private Section next(Standing there) throws Exception {
+        return a.node().directory().stream().next(bucket, new Section.Ask(Section.SITE, there, List.of(), Map.of(),
+                Map.of(), SECTION_BYTES, 0, Optional.of(true))).orElseThrow();
+    }
+
+    private Standing take(Section section) throws Exception {
+        return b.node().directory().stream().take(bucket, section, List.of());
+    }
+
+    @Test
+    void itEndsWhileNewKeysTakeMoreThanHalfOfTheLink() throws Exception {
+        int size = 8_000;
+        int inSection = b.node().directory().stream().sectionBytes() / (size + 1_000);
+        int mostObjects = 15 * inSection;
+        a.create(BUCKET);
+        append(3 * inSection, size);
+        bucket = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
+        b.fail((call, message) -> {
+            byte[] answer = call.run();
+            try {
+                if (message.length > size * inSection / 2 && written.get() < mostObjects
+                        && !b.node().directory().stream().standing(bucket).whole()) {
+                    append(inSection * 6 / 10, size);
+                }
+            } catch (Exception e) {
+                throw new IOException(e);
+            }
+            return answer;
+        });
+
+        a.pairWith(b, "*");
+        SiteOnDisk.await("the initial sync",
+                () -> holds(b, key(0)) && b.node().directory().stream().standing(bucket).whole());
+
+        assertThat(written.get()).as("objects written until the sync ended").isBetween(4 * inSection, mostObjects - 1);
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+    }
+
+    @Test
+    void aSingleWriteDoesNotWaitForTheListing() throws Exception {
+        Standing there = begin(30);
+        append(1, 10);
+
+        assertThat(take(next(there)).whole()).isFalse();
+        assertThat(holds(b, key(30))).isTrue();
+    }
+
+    @Test
+    void noChangeIsLeftToAListingWhoseEndThePrimaryHasMissed() throws Exception {
+        Standing believed = begin(15);
+        Standing actual = take(next(believed));
+        assertThat(actual.whole()).isTrue();
+        append(9, 10);
+        Section stale = next(believed);
+        assertThat(stale.omitsAfter()).isPresent();
+
+        assertThat(take(stale)).isEqualTo(actual);
+
+        take(next(actual));
+        assertThat(b.contents(BUCKET)).isEqualTo(a.contents(BUCKET));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void theSitesAreEqualTheMomentItEnds(int seed) throws Exception {
+        Random random = new Random(seed);
+        Standing there = begin(40);
+        boolean versioned = seed % 2 == 0;
+        if (versioned) {
+            a.store().setVersioning(SiteOnDisk.context(), new ContainerName(BUCKET), Versioning.ENABLED);
+        }
+        int omitting = 0;
+        while (!there.whole()) {
+            for (int i = random.nextInt(4, 10); i > 0; i--) {
+                String key = key(random.nextInt(50));
+                int kind = random.nextInt(3);
+                if (kind == 0) {
+                    a.delete(BUCKET, key, Optional.empty());
+                } else if (kind == 1 && !versioned && holds(a, key)) {
+                    a.rename(BUCKET, key, key(random.nextInt(50)));
+                } else {
+                    a.put(BUCKET, key, bytes(10, random.nextLong()));
+                }
+            }
+            Section section = next(there);
+            omitting += section.omitsAfter().isPresent() ? 1 : 0;
+            there = take(section);
+        }
+
+        assertThat(omitting).isPositive();
+        assertThat(b.contents(BUCKET)).isEqualTo(a.contents(BUCKET));
+    }
+}
