@@ -5,10 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Standing;
@@ -55,19 +58,25 @@ class InitialSyncTest extends TwoSites {
         return b.node().directory().stream().take(bucket, section, List.of());
     }
 
-    @Test
-    void itEndsWhileNewKeysTakeMoreThanHalfOfTheLink() throws Exception {
+    /**
+     * Pairs the sites, and appends 60% of a section after each one until the sync ends.
+     *
+     * @return for each burst, whether its last object had arrived with the following section
+     */
+    private List<Boolean> syncUnderAppends(List<String> strict, int mostBursts) throws Exception {
         int size = 8_000;
         int inSection = b.node().directory().stream().sectionBytes() / (size + 1_000);
-        int mostObjects = 15 * inSection;
+        List<Boolean> arrived = new CopyOnWriteArrayList<>();
         a.create(BUCKET);
         append(3 * inSection, size);
         bucket = a.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
         b.fail((call, message) -> {
             byte[] answer = call.run();
             try {
-                if (message.length > size * inSection / 2 && written.get() < mostObjects
-                        && !b.node().directory().stream().standing(bucket).whole()) {
+                if (message.length > size * inSection / 2 && arrived.size() < mostBursts && !isWhole()) {
+                    if (written.get() > 3 * inSection) {
+                        arrived.add(holds(b, key(written.get() - 1)));
+                    }
                     append(inSection * 6 / 10, size);
                 }
             } catch (Exception e) {
@@ -75,13 +84,34 @@ class InitialSyncTest extends TwoSites {
             }
             return answer;
         });
-
-        a.pairWith(b, "*");
-        SiteOnDisk.await("the initial sync",
-                () -> holds(b, key(0)) && b.node().directory().stream().standing(bucket).whole());
-
-        assertThat(written.get()).as("objects written until the sync ended").isBetween(4 * inSection, mostObjects - 1);
+        a.pairWith(b);
+        a.pair().replicate(List.of("*"), strict, List.of());
+        SiteOnDisk.await("the initial sync", () -> holds(b, key(0)) && isWhole());
         SiteOnDisk.awaitEqual(a, b, BUCKET);
+        return arrived;
+    }
+
+    private boolean isWhole() throws Exception {
+        return b.node().directory().stream().standing(bucket).whole();
+    }
+
+    @Test
+    void itEndsWhileNewKeysTakeMoreThanHalfOfTheLink() throws Exception {
+        assertThat(syncUnderAppends(List.of(), 20)).hasSizeBetween(1, 19);
+    }
+
+    @Test
+    void aStrictBucketGetsEveryWriteInItsTurn() throws Exception {
+        assertThat(syncUnderAppends(List.of("*"), 2)).containsExactly(true, true);
+    }
+
+    @Test
+    void noDeleteIsLeftToTheListing() throws Exception {
+        Standing there = begin(30);
+        append(2, 10);
+        a.delete(BUCKET, key(29), Optional.empty());
+
+        assertThat(next(there).items()).contains(new Section.Item.Gone(new ObjectKey(key(29)), VersionId.NULL));
     }
 
     @Test

@@ -47,7 +47,7 @@ final class SiteActions {
         for (int i = 0; i < 4; i++) {
             ClientActions.put(on, bucket, "hot/" + i);
         }
-        on.synchronise();
+        on.secure();
         Thrasher.require(on.model.violations(on.secondary(), bucket, _ -> false));
         Relay link = on.pairing.orElseThrow().link();
         link.cut = on.random.nextBoolean();

@@ -52,8 +52,10 @@ public final class ChangeSender {
     private final Predicate<ContainerRef> strict;
     private final SharedTargets shared;
     private final Map<ContainerRef, Progress> progress = new ConcurrentHashMap<>();
-    /** Where the last list of a container ended; empty at its end, and absent until the one that {@link #listAgain} wants is sent. */
+    /** Where the last list of a container ended; empty at its end. */
     private final Map<ContainerRef, Optional<Mark>> listed = new ConcurrentHashMap<>();
+    /** Containers that the other site is known to have started from nothing, and has not had whole since. */
+    private final Set<ContainerRef> firstSyncs = ConcurrentHashMap.newKeySet();
     /** The targets that this site had when it knew of all remote objects of a container that the other one reads. */
     private final Map<ContainerRef, Set<String>> compared = new ConcurrentHashMap<>();
     private final ObjectUploader transfers;
@@ -123,11 +125,13 @@ public final class ChangeSender {
     /** Forgets containers that are deleted or no longer sent. */
     void keepOnly(Set<ContainerRef> containers) {
         progress.keySet().retainAll(containers);
+        firstSyncs.retainAll(containers);
         transfers.cancel(container -> !containers.contains(container));
     }
 
     void forget(ContainerRef container) {
         progress.remove(container);
+        firstSyncs.remove(container);
         transfers.cancel(container::equals);
     }
 
@@ -197,7 +201,7 @@ public final class ChangeSender {
                     tries.clear();
                     section.stretch().ifPresent(told -> listed.put(container, told.last()));
                     acknowledge(container, there, there.position());
-                    progress.put(container, now);
+                    note(container, now);
                     canRest = true;
                 }
                 case Message.Lacks(List<Message.Lacking> versions, Optional<Integer> streams) -> {
@@ -435,8 +439,17 @@ public final class ChangeSender {
 
     private Progress where(ContainerRef container) throws IOException {
         Progress known = progress(link.say(new Message.Where(container)));
-        progress.put(container, known);
+        note(container, known);
         return known;
+    }
+
+    private void note(ContainerRef container, Progress answered) {
+        if (answered.there().whole()) {
+            firstSyncs.remove(container);
+        } else if (answered.there().position() == 0) {
+            firstSyncs.add(container);
+        }
+        progress.put(container, answered);
     }
 
     private static Progress progress(Message.Answered answer) throws IOException {
@@ -451,8 +464,9 @@ public final class ChangeSender {
     private Optional<Section> next(ContainerRef container, Progress now, List<LateSlot> wanted,
             Map<VersionId, String> unsendable) throws ObjectStoreException {
         Map<String, String> readable = shared.both().orElse(Map.of());
-        // Not for a stretch that listAgain wants: the other site has ended its initial sync, and would refuse the section.
-        boolean mayOmit = listed.containsKey(container) && levelThere >= FormatLevel.V25.number()
+        // Deletes overtake omitted writes. That would break a strict order, and damage a copy that is only being listed again.
+        boolean mayOmit = firstSyncs.contains(container) && !strict.test(container)
+                && levelThere >= FormatLevel.V25.number()
                 && directory.levels().current().isAtLeast(FormatLevel.V25);
         return stream().next(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.most(),
                 transfers.sectionData(), Optional.of(true).filter(_ -> mayOmit)));

@@ -49,7 +49,7 @@ final class Sections {
     private static final int OUTLINE = 1_200;
     /** Left free in the follower's log entry, which also says where an object's bytes are there. */
     private static final int ARRIVAL = 300;
-    /** Changes that an initial sync will list anyway take at most one part in so many of a section. */
+    /** Writes that an initial sync will list anyway take at most one part in so many of a section's own bytes. */
     private static final int REPEATED_SHARE = 8;
     /** Ends a stretch before its first slot. */
     private static final Mark START = new Mark(new ObjectKey("\u0001"), 0);
@@ -153,7 +153,8 @@ final class Sections {
             settings |= change.slot().isEmpty();
             // Counted, so that the smallest section holds the settings alone.
             bytes += change.slot().isEmpty() ? 1 : 0;
-            change.slot().ifPresent(slot -> tellChanged(slot.key(), slot.publicId().orElse(VersionId.NULL)));
+            change.slot()
+                    .ifPresent(slot -> tellChanged(change.kind(), slot.key(), slot.publicId().orElse(VersionId.NULL)));
         }
         if (to == header.lastChange) {
             ask.again().stream().takeWhile(_ -> !isFull()).forEach(late -> tell(late.key(), late.slot()));
@@ -168,11 +169,11 @@ final class Sections {
 
     /**
      * An initial sync sends a new key twice: as a change, and when its listing gets there. Under writes at half the link's rate the
-     * listing would never reach the end, so a burst of such changes is left to it.
+     * listing would never reach the end, so a burst of such writes is left to it. Deletes are not: a deleted bucket is not listed.
      */
-    private void tellChanged(ObjectKey key, VersionId slot) {
+    private void tellChanged(Change.Kind kind, ObjectKey key, VersionId slot) {
         Optional<Mark> listed = ask.there().seeded();
-        if (ask.mayOmit().isPresent() && bytes > ask.most() / REPEATED_SHARE
+        if (ask.mayOmit().isPresent() && kind == Change.Kind.PUT && bytes > ask.most() / REPEATED_SHARE
                 && listed.filter(mark -> compare(key, mark.key()) > 0).isPresent()) {
             omitsAfter = listed;
         } else {
