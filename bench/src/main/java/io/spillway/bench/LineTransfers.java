@@ -72,7 +72,17 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) impl
 
         void withAzurite() throws IOException, InterruptedException {
             try (Azurite azurite = Azurite.start(folder)) {
-                tiered(azurite.place(line.to(azurite::endpoint), folder.resolve("credentials")));
+                URI far = line.to(azurite::endpoint);
+                // Only the download can verify the upload.
+                if (wants(Row.UPLOAD) || wants(Row.DOWNLOAD)) {
+                    String blobs = ":azureblob:" + Azurite.CONTAINER + "/rclone";
+                    bed.withFolder("upload", files -> {
+                        objects.write(files);
+                        meter.program(Row.UPLOAD, () -> copy(azurite.rcloneRemote(far), files.toString(), blobs));
+                    });
+                    download(azurite.rcloneRemote(far), blobs);
+                }
+                tiered(azurite.place(far, folder.resolve("credentials")));
             }
         }
 
@@ -82,11 +92,13 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) impl
                 URI far = line.to(() -> near);
                 Credentials key = server.servers().credentials();
                 String keyFile = server.keyFile(folder);
+                Map<String, String> remote = Map.of("RCLONE_S3_PROVIDER", "Minio", "RCLONE_S3_ENDPOINT", far.toString(),
+                        "RCLONE_S3_ACCESS_KEY_ID", key.accessKey(), "RCLONE_S3_SECRET_ACCESS_KEY", key.secretKey());
                 if (wants(Row.UPLOAD)) {
                     bed.withFolder("upload", files -> {
                         String bucket = server.servers().newBucket();
                         objects.write(files);
-                        meter.program(Row.UPLOAD, () -> copy(far, key, files.toString(), ":s3:" + bucket));
+                        meter.program(Row.UPLOAD, () -> copy(remote, files.toString(), ":s3:" + bucket));
                         objects.verify(new S3Load(near, key, bucket));
                     });
                 }
@@ -94,10 +106,7 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) impl
                     objects.put(new S3Load(near, key, "source"));
                 }
                 if (wants(Row.DOWNLOAD)) {
-                    bed.withFolder("download", files -> {
-                        meter.program(Row.DOWNLOAD, () -> copy(far, key, ":s3:source", files.toString()));
-                        objects.verify(files);
-                    });
+                    download(remote, ":s3:source");
                 }
                 tiered(List.of("--type", "s3", "--bucket", server.servers().newBucket(), "--endpoint", far.toString(),
                         "--credentials", keyFile));
@@ -110,6 +119,13 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) impl
                 }
             }
             Folders.giveSpaceBack(folder);
+        }
+
+        private void download(Map<String, String> remote, String from) throws IOException, InterruptedException {
+            bed.withFolder("download", files -> {
+                meter.program(Row.DOWNLOAD, () -> copy(remote, from, files.toString()));
+                objects.verify(files);
+            });
         }
 
         private void tiered(List<String> place) throws IOException, InterruptedException {
@@ -154,13 +170,12 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) impl
         }
     }
 
-    private ProcessUsage copy(URI endpoint, Credentials key, String from, String to)
+    private ProcessUsage copy(Map<String, String> remote, String from, String to)
             throws IOException, InterruptedException {
         ProcessBuilder command = new ProcessBuilder(rclone.toString(), "copy", "--config", "", from, to);
         command.command().addAll(TUNED);
         command.environment().keySet().removeIf(name -> name.startsWith("AWS_") || name.startsWith("RCLONE_"));
-        command.environment().putAll(Map.of("RCLONE_S3_PROVIDER", "Minio", "RCLONE_S3_ENDPOINT", endpoint.toString(),
-                "RCLONE_S3_ACCESS_KEY_ID", key.accessKey(), "RCLONE_S3_SECRET_ACCESS_KEY", key.secretKey()));
+        command.environment().putAll(remote);
         Process process = command.inheritIO().start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         ProcessUsage usage = ProcessUsage.untilExit(process);

@@ -6,10 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** Microsoft's emulator of Azure Blob Storage, as a process with one container. */
 public final class Azurite implements AutoCloseable {
-    private static final String CONTAINER = "bench-archive";
+    public static final String CONTAINER = "bench-archive";
     private static final String SCRIPT = "localstack-tests/servers/azurite.sh";
 
     private final Process process;
@@ -35,7 +36,7 @@ public final class Azurite implements AutoCloseable {
     }
 
     public URI endpoint() {
-        return URI.create(connection.replaceFirst(".*BlobEndpoint=", ""));
+        return URI.create(field("BlobEndpoint"));
     }
 
     /** The options of {@code target add} that reach it through a relay. Writes the credentials file. */
@@ -43,6 +44,16 @@ public final class Azurite implements AutoCloseable {
         Files.writeString(credentials,
                 "connection_string = " + connection.replace(endpoint().getAuthority(), relay.getAuthority()) + "\n");
         return List.of("--type", "azure", "--bucket", CONTAINER, "--credentials", credentials.toString());
+    }
+
+    /** The environment by which rclone reaches it through a relay. */
+    public Map<String, String> rcloneRemote(URI relay) {
+        return Map.of("RCLONE_AZUREBLOB_ACCOUNT", field("AccountName"), "RCLONE_AZUREBLOB_KEY", field("AccountKey"),
+                "RCLONE_AZUREBLOB_ENDPOINT", relay.resolve(endpoint().getPath()).toString());
+    }
+
+    private String field(String name) {
+        return connection.replaceFirst(".*;" + name + "=([^;]*).*", "$1");
     }
 
     /** Waits until it has removed its blobs. */
