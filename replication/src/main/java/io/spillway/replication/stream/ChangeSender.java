@@ -5,6 +5,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,8 +119,9 @@ public final class ChangeSender {
         this.clock = clock;
     }
 
+    /** A live view: a round looks up each bucket in it. */
     Map<ContainerRef, Progress> progress() {
-        return Map.copyOf(progress);
+        return Collections.unmodifiableMap(progress);
     }
 
     /** Forgets containers that are deleted or no longer sent. */
