@@ -508,12 +508,14 @@ final class ReplicationSession implements AutoCloseable {
     /** The site that follows proves that it could take the writes; it is asked to, if that is the other one. */
     DrillReport drill() throws IOException {
         if (roles.site().role() == Role.FOLLOWS) {
-            return settings.complete(drill.run(roles.complete()));
+            return settings.complete(drill.run(roles.complete())).withRefused(receiver.refusedNames());
         }
         if (roles.site().role() == Role.WRITES) {
-            changeSettings(SettingsSync::compare);
+            // This compares the settings too.
+            changeSettings((_, site) -> replicator.tellAccounts(site));
         }
-        return settings.complete(silence.during(roles.site(), this::askForDrill));
+        return settings.complete(silence.during(roles.site(), this::askForDrill))
+                .withRefused(replicator.refusedNames());
     }
 
     private DrillReport askForDrill() throws IOException {

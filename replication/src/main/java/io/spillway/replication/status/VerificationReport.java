@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The result of comparing both sites.
  *
- * @param others buckets that only the site that follows has
+ * @param others buckets that only the secondary has, and selected ones that it does not accept
  */
 public record VerificationReport(Instant at, String site, List<OfBucket> buckets, List<String> others) {
     /**

@@ -64,6 +64,7 @@ public final class ChangeReceiver {
     private final PointerVerifier proofs;
     private final LocalTargets local;
     private final NamespaceName namespace;
+    private volatile List<String> refused = List.of();
 
     public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs,
             LocalTargets local) {
@@ -377,8 +378,15 @@ public final class ChangeReceiver {
             Optional<String> _ = settle(other, /* isSent= */ false);
         }
         accounts.limits().forEach((account, limits) -> limit(new AccountName(account), limits));
+        refused = accounts.containers().stream().map(container -> container.name().value())
+                .filter(problems::containsKey).sorted().toList();
         return new Message.Adopted(problems, kept, accounts.others().stream()
                 .filter(other -> Boolean.FALSE.equals(sent.get(other)) && isHere(other)).toList());
+    }
+
+    /** The buckets that the primary last announced in vain. It repeats them every few seconds. */
+    public List<String> refusedNames() {
+        return refused;
     }
 
     private static Optional<String> problem(Outcome made) {

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.Limit;
 import io.spillway.cluster.api.change.ChangeLog.Change;
@@ -380,8 +381,8 @@ public final class Replicator implements AutoCloseable {
         return site.role() == Role.WRITES && chosen.isSent(site, container) && !isRefused(container.ref());
     }
 
-    /** Answers whether everything is as it should be there. */
-    private boolean tellAccounts(Site site) throws IOException, ObjectStoreException {
+    /** Announces the selected buckets, and answers whether everything is as it should be there. */
+    public boolean tellAccounts(Site site) throws IOException, ObjectStoreException {
         telling.lock();
         try {
             return tell(site);
@@ -543,7 +544,7 @@ public final class Replicator implements AutoCloseable {
             throw new IOException(e.getMessage(), e);
         }
         return new VerificationReport(members.clock().instant(), site.name(), buckets,
-                List.copyOf(stillThere.keySet()));
+                Stream.concat(stillThere.keySet().stream(), refusedNames().stream()).toList());
     }
 
     private boolean isStrict(ContainerRef container) {
