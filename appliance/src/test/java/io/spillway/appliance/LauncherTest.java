@@ -12,6 +12,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class LauncherTest {
+    /** The JVM ignores a compile command that matches nothing. */
+    @ParameterizedTest
+    @CsvSource({"GHASH, update", "CounterMode, crypt"})
+    void theJdkHasTheMethodsThatAreCompiledEarly(String type, String method) throws Exception {
+        assertThat(Path.of("..", "spillway")).content().contains(type + "::" + method);
+        assertThat(Class.forName("com.sun.crypto.provider." + type)).hasDeclaredMethods(method);
+    }
+
     @ParameterizedTest
     @CsvSource(textBlock = """
             serve,  small,  64, 8192, '',               Serial
@@ -38,7 +46,7 @@ class LauncherTest {
         String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         Files.delete(runtime);
 
-        assertThat(output).contains("Using " + collector);
+        assertThat(output).contains("Using " + collector).doesNotContain("CompileCommand");
         assertThat(java.waitFor()).as(output).isZero();
     }
 }
