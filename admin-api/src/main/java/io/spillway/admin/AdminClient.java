@@ -13,11 +13,16 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 
 import io.micronaut.serde.ObjectMapper;
 import io.spillway.cluster.api.account.Secret;
@@ -59,13 +64,29 @@ public final class AdminClient implements AutoCloseable {
      * @param certificate file with the only one that is trusted; without it, those that this machine trusts
      */
     public static AdminClient at(URI address, Secret token, Optional<Path> certificate) throws UnreachableException {
-        return new AdminClient(address, token, Map.of(), http(certificate), NamespaceName.DEFAULT);
+        boolean plain = certificate.isEmpty() && "http".equals(address.getScheme());
+        return new AdminClient(address, token, Map.of(), plain ? withoutTls() : http(certificate),
+                NamespaceName.DEFAULT);
+    }
+
+    /** Trusts nobody. By default the client parses the machine's trust store, which delays each command. */
+    private static HttpClient withoutTls() {
+        try {
+            SSLContext none = SSLContext.getInstance("TLS");
+            none.init(new KeyManager[0], new TrustManager[0], null);
+            return builder().sslContext(none).sslParameters(new SSLParameters()).build();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has TLS", e);
+        }
+    }
+
+    private static HttpClient.Builder builder() {
+        return HttpClient.newBuilder().connectTimeout(CONNECT_PATIENCE).version(HttpClient.Version.HTTP_1_1);
     }
 
     /** What calls an appliance, for those who only hand calls on. */
     public static HttpClient http(Optional<Path> certificate) throws UnreachableException {
-        HttpClient.Builder http = HttpClient.newBuilder().connectTimeout(CONNECT_PATIENCE)
-                .version(HttpClient.Version.HTTP_1_1);
+        HttpClient.Builder http = builder();
         if (certificate.isPresent()) {
             http.sslContext(PinnedCertificate.context(certificate.get()));
         }
