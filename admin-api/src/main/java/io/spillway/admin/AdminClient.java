@@ -214,6 +214,9 @@ public final class AdminClient implements AutoCloseable {
             throw new UnreachableException("no trusted connection to " + address + " (" + e.getMessage()
                     + "); name the file of its certificate with --certificate, or use http:// if it speaks no TLS", e);
         } catch (IOException e) {
+            if ("http".equals(address.getScheme()) && String.valueOf(e.getMessage()).contains("received no bytes")) {
+                throw new UnreachableException(gone(e).getMessage() + ". If it runs with TLS, use https://", e);
+            }
             throw gone(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -496,6 +496,9 @@ class ClientCommandTest {
             CommandRun untrusted = CommandRun.of("status", "--admin", https.address(), "--token", secret.reveal());
             assertThat(untrusted.code()).isEqualTo(3);
             assertThat(untrusted.err()).contains("--certificate");
+            String plain = https.address().toString().replace("https:", "http:");
+            assertThat(CommandRun.of("status", "--admin", plain, "--token", secret.reveal()).err())
+                    .contains("use https://");
         }
     }
 
