@@ -106,6 +106,12 @@ class InitialSyncTest extends TwoSites {
     }
 
     @Test
+    void aSiteAtLevel24GetsEveryWriteInItsTurn() throws Exception {
+        useLevel24AtB();
+        assertThat(syncUnderAppends(List.of(), 2)).containsExactly(true, true);
+    }
+
+    @Test
     void noDeleteIsLeftToTheListing() throws Exception {
         Standing there = begin(30);
         append(2, 10);

@@ -14,7 +14,6 @@ import io.spillway.cluster.api.account.AccessKeyRegister.KeyEntry;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
@@ -25,7 +24,6 @@ import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.TieringCommand;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
 import io.spillway.replication.protocol.DivergentChangePage;
 import io.spillway.replication.settings.SettingsSync;
 import org.junit.jupiter.api.Test;
@@ -182,16 +180,6 @@ class SettingsSyncTest extends TwoSites {
         read(b);
 
         assertThat(b.node().directory().stream().late(bucket(b), Optional.empty(), 10)).hasSize(1);
-    }
-
-    private void useLevel24AtB() throws Exception {
-        b.close();
-        try (NamespaceRefit older = NamespaceRefit
-                .open(Files.createDirectories(folder.resolve("older/directory")).resolve("directory.db"))) {
-            older.raise(FormatLevel.V24);
-            older.commit(0);
-        }
-        b = site("older");
     }
 
     private record Counted(Map<String, String> months) implements StateTable {

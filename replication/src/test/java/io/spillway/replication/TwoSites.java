@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -20,6 +21,7 @@ import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Expiry.Expired;
+import io.spillway.cluster.directory.namespace.NamespaceRefit;
 import io.spillway.replication.protocol.DivergenceQuery;
 import io.spillway.replication.status.LateObject;
 import org.junit.jupiter.api.AfterEach;
@@ -54,6 +56,16 @@ abstract class TwoSites {
     void open() throws Exception {
         a = site("a");
         b = site("b");
+    }
+
+    void useLevel24AtB() throws Exception {
+        b.close();
+        try (NamespaceRefit older = NamespaceRefit
+                .open(Files.createDirectories(folder.resolve("older/directory")).resolve("directory.db"))) {
+            older.raise(FormatLevel.V24);
+            older.commit(0);
+        }
+        b = site("older");
     }
 
     SiteOnDisk site(String name) throws Exception {
