@@ -129,7 +129,7 @@ final class ReplicationSession implements AutoCloseable {
         this.silence = new PeerOutageAlarm(roles, members.clock(), timeouts.silence(),
                 () -> Optional.ofNullable(problem));
         this.alarms = new SiteAlarms(members, roles, replicator, leftBehind, settings, silence);
-        this.lastComparison = new SwitchoverCheck(this::verify, threads);
+        this.lastComparison = new SwitchoverCheck(this::verify, replicator::missing, threads);
         threads.execute(() -> untilClosed(link));
         threads.execute(alarms::watch);
         threads.execute(claims::run);
@@ -508,14 +508,13 @@ final class ReplicationSession implements AutoCloseable {
     /** The site that follows proves that it could take the writes; it is asked to, if that is the other one. */
     DrillReport drill() throws IOException {
         if (roles.site().role() == Role.FOLLOWS) {
-            return settings.complete(drill.run(roles.complete())).withRefused(receiver.refusedNames());
+            return settings.complete(drill.run(roles.complete())).with(receiver.missing().problems());
         }
         if (roles.site().role() == Role.WRITES) {
-            // This compares the settings too.
-            changeSettings((_, site) -> replicator.tellAccounts(site));
+            changeSettings((_, site) -> replicator.announce(site));
         }
         return settings.complete(silence.during(roles.site(), this::askForDrill))
-                .withRefused(replicator.refusedNames());
+                .with(replicator.missing().problems());
     }
 
     private DrillReport askForDrill() throws IOException {
@@ -577,7 +576,9 @@ final class ReplicationSession implements AutoCloseable {
                         .ifPresent(trouble -> troubles.add("bucket " + name + ": " + trouble));
             }
         }
-        if (site.role() != Role.FOLLOWS) {
+        if (site.role() == Role.FOLLOWS) {
+            receiver.missing().problems().forEach(troubles::add);
+        } else {
             kept.addAll(replicator.chosen().keptThere());
             replicator.functionProblem().ifPresent(problem -> troubles.add("functions are not replicated: " + problem));
             if (replicator.withholdsIdentities()) {

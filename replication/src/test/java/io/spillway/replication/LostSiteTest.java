@@ -366,5 +366,7 @@ class LostSiteTest extends TwoSites {
 
         awaitEqual(a, b, "salvaged");
         assertThat(b.read(BUCKET, "kept")).isEqualTo(text("old"));
+        assertThat(a.pair().drill().problems().orElseThrow()).singleElement().asString()
+                .startsWith("bucket photos is damaged at the primary");
     }
 }

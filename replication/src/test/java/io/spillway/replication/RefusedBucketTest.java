@@ -6,6 +6,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A selected bucket whose name is taken at the secondary. A failover would lose it, so no report may pass. */
 class RefusedBucketTest extends TwoSites {
@@ -41,6 +42,16 @@ class RefusedBucketTest extends TwoSites {
         select(BUCKET);
         assertThat(b.pair().drill().holds()).isTrue();
         assertThat(a.pair().drill().holds()).isTrue();
+    }
+
+    @Test
+    void theSecondaryNamesItAndCannotFailBackUntilItIsDeselected() throws Exception {
+        assertThatThrownBy(() -> a.pair().failBack()).hasMessageContaining("does not accept bucket taken");
+        assertThat(a.pair().status().orElseThrow().problem().orElseThrow()).contains("does not accept bucket taken");
+
+        select(BUCKET);
+        assertThat(a.pair().failBack().equal()).isTrue();
+        assertThat(b.read(TAKEN, "k")).isEqualTo(text("b"));
     }
 
     @Test

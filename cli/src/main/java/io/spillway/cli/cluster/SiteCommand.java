@@ -210,7 +210,7 @@ public final class SiteCommand extends ConsoleCommand {
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             SiteAnswer now = client.call(SiteCalls.status());
-            String settings = SiteSettingsCommand.problems(client);
+            String settings = SiteSettingsCommand.problems(client) + problem(now);
             if (!lost && now.name() != null && !now.role().equals("WRITES")) {
                 confirmation
                         .require("Site " + now.name()
@@ -283,8 +283,8 @@ public final class SiteCommand extends ConsoleCommand {
     int verify(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             String proof = client.json(SiteCalls.verify());
-            String alone = alone(client.call(SiteCalls.status()));
-            answer.print(proof, ProofAnswer.class, compared -> text(compared) + alone);
+            SiteAnswer site = client.call(SiteCalls.status());
+            answer.print(proof, ProofAnswer.class, compared -> text(compared) + alone(site) + problem(site));
             return AdminClient.read(proof, ProofAnswer.class).equal() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
@@ -301,7 +301,8 @@ public final class SiteCommand extends ConsoleCommand {
     }
 
     @Command(name = "drill", description = {
-            "Tests whether the secondary is ready for a failover, and prints a report. Run it at either site.",
+            "Tests whether the secondary is ready for a failover, and prints a report.",
+            "It runs at either site, but only the primary knows all that the secondary lacks.",
             "The secondary writes to copies of its metadata and verifies the checksums of sample objects in"
                     + " each bucket. It checks storage policies and settings, and writes a test object to each target."
                     + " Replication continues. The exit code is 4 if anything would be missing or would not work."}, footer = {
@@ -309,7 +310,8 @@ public final class SiteCommand extends ConsoleCommand {
     int drill(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             String drill = client.json(SiteCalls.drill());
-            answer.print(drill, DrillAnswer.class, SiteCommand::text);
+            String alone = names("not replicated", client.call(SiteCalls.status()).alone());
+            answer.print(drill, DrillAnswer.class, report -> text(report) + alone);
             return AdminClient.read(drill, DrillAnswer.class).ready() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
@@ -354,7 +356,7 @@ public final class SiteCommand extends ConsoleCommand {
         }
         if (site.role().equals("RESTORED")) {
             return "writes are blocked: this site was restored from a backup, and site " + site.name()
-                    + " may have newer data\n" + (site.problem() == null ? "" : "problem: " + site.problem() + "\n");
+                    + " may have newer data\n" + problem(site);
         }
         StringBuilder text = new StringBuilder(switch (site.role()) {
             case "WRITES" -> "this site is the primary; site " + site.name() + " is the secondary";
@@ -362,9 +364,7 @@ public final class SiteCommand extends ConsoleCommand {
             default -> "site " + site.name() + " is the primary; this site is the secondary";
         }).append(isBegun(site) ? ", complete up to " + second(site.complete()) : ", and is not complete yet")
                 .append('\n');
-        if (site.problem() != null) {
-            text.append("problem: ").append(site.problem()).append('\n');
-        }
+        text.append(problem(site));
         if (site.buckets().isEmpty()) {
             return text.append(site.patterns().isEmpty()
                     ? "no bucket is replicated; select buckets on the primary with: spillway site replicate\n"
@@ -397,6 +397,10 @@ public final class SiteCommand extends ConsoleCommand {
     }
 
     /** What would be gone with this site. */
+    private static String problem(SiteAnswer site) {
+        return site.problem() == null ? "" : "problem: " + site.problem() + "\n";
+    }
+
     private static String alone(SiteAnswer site) {
         return names("only this site has", site.alone());
     }

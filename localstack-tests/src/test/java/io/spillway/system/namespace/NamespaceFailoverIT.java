@@ -123,7 +123,23 @@ class NamespaceFailoverIT {
 
             assertPrimary(lab, a, b, "selected");
             assertThat(there.done("bucket list")).contains(BUCKET).doesNotContain("confidential");
+            assertThat(lab.cli().done("site drill")).contains("not replicated: ", "confidential");
+
+            there.done("site promote --yes");
+            lab.createBucket(b, "confidential");
+            there.done("site replicate --buckets *");
+            assertThatNoCommandHidesARefusedBucket(there, lab.cli());
         }
+    }
+
+    private static void assertThatNoCommandHidesARefusedBucket(CommandLine primary, CommandLine secondary)
+            throws Exception {
+        String refusal = "does not accept bucket";
+        assertThat(primary.run("site drill").code()).isEqualTo(4);
+        assertThat(primary.run("site verify").code()).isEqualTo(4);
+        assertThat(primary.refused("site replicate --end confidential --yes")).contains(refusal);
+        assertThat(secondary.refused("site fail-back --yes")).contains(refusal);
+        assertThat(secondary.done("site promote --yes")).contains(refusal);
     }
 
     @Test

@@ -3,10 +3,12 @@ package io.spillway.replication.failover;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 import io.spillway.replication.protocol.Message.Finding;
 import io.spillway.replication.protocol.Message.Terms;
 import io.spillway.replication.protocol.Message.Wish;
+import io.spillway.replication.status.MissingBuckets;
 import io.spillway.replication.status.VerificationReport;
 
 /** Verifies both sites before a planned switchover, on request. Clients keep writing meanwhile. */
@@ -15,6 +17,7 @@ public final class SwitchoverCheck {
     private static final int PASSES = 3;
 
     private final Comparing comparing;
+    private final Supplier<MissingBuckets> missing;
     private final Executor threads;
     private volatile Optional<Finding> finding = Optional.empty();
 
@@ -22,8 +25,9 @@ public final class SwitchoverCheck {
         VerificationReport run() throws IOException;
     }
 
-    public SwitchoverCheck(Comparing comparing, Executor threads) {
+    public SwitchoverCheck(Comparing comparing, Supplier<MissingBuckets> missing, Executor threads) {
         this.comparing = comparing;
+        this.missing = missing;
         this.threads = threads;
     }
 
@@ -62,6 +66,10 @@ public final class SwitchoverCheck {
             VerificationReport proof = comparing.run();
             for (int i = 1; i < PASSES && proof.holds() && proof.mended() > 0; i++) {
                 proof = comparing.run();
+            }
+            Optional<String> problem = missing.get().problems().findFirst();
+            if (problem.isPresent()) {
+                return Finding.refusal(number, problem.get());
             }
             if (!proof.holds()) {
                 return Finding.refusal(number, "not all objects are fully replicated; spillway site status names them");

@@ -12,18 +12,13 @@ import java.util.stream.Stream;
  * @param complete up to which time it had everything but what was late
  * @param took how long the drill took
  * @param keys access keys that clients could use
- * @param problems with settings, targets and refused buckets; a site below format level 25 sends none
+ * @param problems with settings, targets and missing buckets; a site below format level 25 sends none
  * @param ungoverned replicated buckets without a policy there
  */
 public record DrillReport(Instant at, Instant complete, Duration took, long keys, List<BucketDrill> buckets,
         Optional<List<String>> problems, Optional<List<String>> ungoverned) {
     public boolean holds() {
         return problems.orElse(List.of()).isEmpty() && buckets.stream().allMatch(bucket -> bucket.problems().isEmpty());
-    }
-
-    public DrillReport withRefused(List<String> names) {
-        return with(names.stream().map(name -> "the secondary does not accept bucket " + name
-                + ", so a failover would lose it; spillway site status at the primary tells why"));
     }
 
     public DrillReport with(Stream<String> more) {

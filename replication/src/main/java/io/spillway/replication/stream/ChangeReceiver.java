@@ -45,6 +45,7 @@ import io.spillway.cluster.directory.engine.SiteDirectory;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.LocalTargets;
+import io.spillway.replication.status.MissingBuckets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -385,15 +386,16 @@ public final class ChangeReceiver {
     }
 
     /** The buckets that the primary last announced in vain. It repeats them every few seconds. */
-    public List<String> refusedNames() {
-        return refused;
+    public MissingBuckets missing() {
+        return new MissingBuckets(refused, List.of());
     }
 
     private static Optional<String> problem(Outcome made) {
         return switch (made) {
             case Outcome.Applied _ -> Optional.empty();
             case Outcome.Refused(Refusal.NameTaken(AccountName owner)) ->
-                Optional.of("the other site has another bucket of this name, of account " + owner);
+                Optional.of("the other site has another bucket of this name, of account " + owner
+                        + "; copy the objects to a bucket of another name, and delete or deselect this one");
             case Outcome.Refused(Refusal.ContainerNotEmpty _) ->
                 Optional.of("it is deleted at the primary, and the secondary still has objects in it");
             case Outcome.Refused(Refusal refusal) -> Optional.of(refusal.reason());

@@ -28,6 +28,7 @@ public final class ReplicatedBuckets {
     private final SiteDirectory directory;
     private final DirectoryStream stream;
     private final Ends ends;
+    private final Predicate<ContainerRef> refused;
     /** Buckets that the other site gets no longer, and of which it keeps a copy. */
     private volatile Set<ContainerRef> copies = Set.of();
     private volatile List<String> keptThere = List.of();
@@ -43,12 +44,13 @@ public final class ReplicatedBuckets {
         void end(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException;
     }
 
-    ReplicatedBuckets(SiteContext members, Ends ends) {
+    ReplicatedBuckets(SiteContext members, Ends ends, Predicate<ContainerRef> refused) {
         this.members = members;
         this.sites = members.sites();
         this.directory = members.directory();
         this.stream = directory.stream();
         this.ends = ends;
+        this.refused = refused;
     }
 
     /** How often somebody has chosen since the start. */
@@ -198,6 +200,10 @@ public final class ReplicatedBuckets {
                 }
                 if (!keepsCopy(container) && !isSent(site, container) && !isCopied(container.ref())) {
                     throw new IOException("bucket " + name + " is not replicated to site " + site.name());
+                }
+                if (refused.test(container.ref()) && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+                    throw new IOException("site " + site.name() + " does not accept bucket " + name
+                            + ", so there is no copy to keep; leave the bucket out of --buckets and of policies that replicate");
                 }
                 ending.add(container);
             }

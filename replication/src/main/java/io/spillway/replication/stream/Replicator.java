@@ -46,6 +46,7 @@ import io.spillway.replication.site.Intervals;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.status.LateObject;
+import io.spillway.replication.status.MissingBuckets;
 import io.spillway.replication.status.VerificationReport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,6 +91,7 @@ public final class Replicator implements AutoCloseable {
     private volatile Map<String, String> stillThere = Map.of();
     /** Buckets that the other site could not make, and why. That sending them fails says less. */
     private volatile Map<ContainerRef, String> refused = Map.of();
+    private volatile List<String> damaged = List.of();
     /** Since when a bucket is behind, at the latest. */
     private Map<ContainerRef, Instant> behind = new HashMap<>();
     private Instant lastLook = Instant.EPOCH;
@@ -97,7 +99,7 @@ public final class Replicator implements AutoCloseable {
     private volatile @Nullable Told told;
     private volatile int levelThere;
     private Instant toldAt = Instant.EPOCH;
-    private boolean troubled;
+    private volatile boolean troubled;
 
     public Replicator(SiteContext members, Link link, ChangeReceiver receiver, SettingsSync settings,
             ChangeSender.Timeouts timeouts,
@@ -109,7 +111,7 @@ public final class Replicator implements AutoCloseable {
         this.stream = directory.stream();
         this.link = link;
         this.settings = settings;
-        this.chosen = new ReplicatedBuckets(members, this::end);
+        this.chosen = new ReplicatedBuckets(members, this::end, this::isRefused);
         this.targets = new SharedTargetSync(members.targets(), link);
         this.functions = new FunctionSync(members.functions(), link);
         this.meter = new SyncMeter(members.namespace(), directory);
@@ -381,8 +383,21 @@ public final class Replicator implements AutoCloseable {
         return site.role() == Role.WRITES && chosen.isSent(site, container) && !isRefused(container.ref());
     }
 
-    /** Announces the selected buckets, and answers whether everything is as it should be there. */
-    public boolean tellAccounts(Site site) throws IOException, ObjectStoreException {
+    /** As of the last announcement. */
+    public MissingBuckets missing() {
+        return new MissingBuckets(refusedNames(), damaged);
+    }
+
+    /** Announces the selected buckets between two rounds, and compares the settings. */
+    public void announce(Site site) throws IOException, ObjectStoreException {
+        if (!tellAccounts(site) || !sites.find().map(Site::buckets).equals(Optional.of(site.buckets()))) {
+            // A round repeats it: the refusal may pass, or the selection was outdated.
+            troubled = true;
+        }
+    }
+
+    /** Answers whether everything is as it should be there. */
+    private boolean tellAccounts(Site site) throws IOException, ObjectStoreException {
         telling.lock();
         try {
             return tell(site);
@@ -396,7 +411,7 @@ public final class Replicator implements AutoCloseable {
         Message.Age as = new Message.Age(site.epoch(), directory.registryPosition());
         List<ContainerEntry> sent = new ArrayList<>();
         List<ContainerRef> others = new ArrayList<>();
-        boolean complete = true;
+        List<ContainerEntry> unreadable = new ArrayList<>();
         Set<AccountName> there = new HashSet<>();
         Map<String, Map<Limit, Long>> limits = new TreeMap<>();
         for (AccountName account : members.accounts()) {
@@ -407,7 +422,7 @@ public final class Replicator implements AutoCloseable {
                     // The other site keeps its copy, and the remaining buckets are not held up.
                     others.add(container.ref());
                     there.add(account);
-                    complete = false;
+                    unreadable.add(container);
                 } else if (chosen.isSent(site, container)) {
                     sent.add(container);
                     there.add(account);
@@ -467,6 +482,8 @@ public final class Replicator implements AutoCloseable {
                     .ifPresent(trouble -> notMade.put(container.ref(), trouble));
         }
         refused = notMade;
+        damaged = unreadable.stream().filter(container -> members.isChosen(site, site.buckets(), container))
+                .map(container -> container.name().value()).toList();
         sender.keepOnly(known);
         problems.keySet().retainAll(known);
         for (ContainerEntry container : sent) {
@@ -474,7 +491,7 @@ public final class Replicator implements AutoCloseable {
                 send(container.ref());
             }
         }
-        return complete && troubles.isEmpty();
+        return unreadable.isEmpty() && troubles.isEmpty();
     }
 
     private boolean isDamaged(ContainerEntry container) throws ObjectStoreException {
@@ -528,7 +545,7 @@ public final class Replicator implements AutoCloseable {
     public VerificationReport verify(Site site) throws IOException {
         List<VerificationReport.OfBucket> buckets = new ArrayList<>();
         try {
-            boolean _ = tellAccounts(site);
+            announce(site);
             for (ContainerEntry container : chosen.containers()) {
                 if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                     awaitTurn(container.ref());
