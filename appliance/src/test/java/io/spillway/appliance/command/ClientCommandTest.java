@@ -205,7 +205,9 @@ class ClientCommandTest {
                 folder.resolve("vault"), "--encryption", "on", "--json", "--data", data);
         Path first = keyOf(added);
         assertThat(CommandRun.of("status", "--data", data).out()).contains("ALARM  recovery key");
-        Path wrong = Files.writeString(folder.resolve("wrong-key"), Files.readString(first).replaceFirst("-.", "-2"));
+        String mistyped = Pattern.compile("-.").matcher(Files.readString(first))
+                .replaceFirst(right -> right.group().equals("-2") ? "-3" : "-2");
+        Path wrong = Files.writeString(folder.resolve("wrong-key"), mistyped);
 
         assertThat(CommandRun.of("recovery", "check", "--recovery-key", wrong, "--data", data).code()).isEqualTo(1);
         assertThat(CommandRun.of("status", "--data", data).out()).contains("ALARM  recovery key");
