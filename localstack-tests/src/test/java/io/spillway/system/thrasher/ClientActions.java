@@ -81,8 +81,9 @@ final class ClientActions {
         bucket.configure(on.primary, "object-lock", ">Enabled",
                 "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>");
         on.model.deny("deleting a locked version in " + bucket, site -> {
+            // Deleting a version that does not exist succeeds too.
             Optional<String> version = bucket.objects.keySet().stream()
-                    .filter(key -> key.contains("?") && bucket.objects.get(key).exists()).findFirst();
+                    .filter(key -> key.contains("?") && bucket.objects.get(key).mustExist()).findFirst();
             return version.isPresent()
                     && bucket.tenant.client.send(site.s3(), "DELETE", bucket.path(version.get())).status() < 300;
         });

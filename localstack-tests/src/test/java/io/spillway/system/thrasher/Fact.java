@@ -48,6 +48,11 @@ final class Fact {
         return !value().equals(ABSENT);
     }
 
+    /** False if a recovery point excuses its absence, until the next read. */
+    boolean mustExist() {
+        return exists() && !excused.contains(ABSENT);
+    }
+
     boolean changedSince(Instant point) {
         return !history.getLast().at().isBefore(point);
     }
