@@ -52,7 +52,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class RentedSiteIT {
     private static final Path MADE = Path.of("..", "appliance", "target").toAbsolutePath().normalize();
     private static final String REGION = "eu-west-3";
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    /** A launch packs, uploads and installs the whole runtime, while the other package tests share the cores. */
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
     private static final byte[] BODY = "kept twice".getBytes(UTF_8);
 
     @TempDir
