@@ -396,11 +396,11 @@ public final class SiteCommand extends ConsoleCommand {
         return text.toString();
     }
 
-    /** What would be gone with this site. */
     private static String problem(SiteAnswer site) {
         return site.problem() == null ? "" : "problem: " + site.problem() + "\n";
     }
 
+    /** What would be gone with this site. */
     private static String alone(SiteAnswer site) {
         return names("only this site has", site.alone());
     }

@@ -385,7 +385,7 @@ public final class ChangeReceiver {
                 .filter(other -> Boolean.FALSE.equals(sent.get(other)) && isHere(other)).toList());
     }
 
-    /** The buckets that the primary last announced in vain. It repeats them every few seconds. */
+    /** The refused buckets of the last announcement. Empty after a restart, until the primary repeats it. */
     public MissingBuckets missing() {
         return new MissingBuckets(refused, List.of());
     }
