@@ -62,7 +62,7 @@ public final class SpillwayCommand {
         CommandLine line = new CommandLine(new SpillwayCommand());
         Arrays.stream(more).forEach(line::addSubcommand);
         CommandTree.addTo(line, words);
-        NumberArguments.register(line);
+        TypedArguments.register(line);
         // Escape sequences are taken out of all that is printed, so the help has none.
         return line.setExecutionStrategy(new EmptyArguments())
                 .setCaseInsensitiveEnumValuesAllowed(true).setOut(out).setErr(err)

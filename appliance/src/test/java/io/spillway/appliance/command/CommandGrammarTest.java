@@ -69,6 +69,13 @@ class CommandGrammarTest {
         assertThat(CommandRun.of("policy", "rollback", "p", "--to", value).err()).contains("--to", value, message);
     }
 
+    @ParameterizedTest
+    @CsvSource({"status, --admin", "bucket mount b m, --endpoint"})
+    void aUrlWithoutItsSchemeIsRefusedInPlainWords(String command, String option) {
+        assertThat(CommandRun.of((Object[]) (command + " " + option + " 127.0.0.1:1").split(" ")).err())
+                .contains(option, "is not a URL", "http://").doesNotContain("Exception");
+    }
+
     @Test
     void anArgumentThatLooksLikeAnOldCommandStays() {
         assertThat(OldSpellings.toCurrent(List.of("import", "restore", "usage"))).containsExactly("bucket", "import",
