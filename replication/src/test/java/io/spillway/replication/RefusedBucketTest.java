@@ -55,6 +55,31 @@ class RefusedBucketTest extends TwoSites {
     }
 
     @Test
+    void aRestartedSecondaryNamesItWhileThePrimaryIsDown() throws Exception {
+        assertThat(b.pair().drill().holds()).isFalse();
+        restartSecondaryAlone();
+
+        assertThat(a.pair().drill().holds()).isFalse();
+        assertThat(a.pair().status().orElseThrow().problem().orElseThrow()).contains("does not accept bucket taken");
+    }
+
+    @Test
+    void aRestartDoesNotBringBackARefusalThatHasEnded() throws Exception {
+        assertThat(b.pair().drill().holds()).isFalse();
+        select(BUCKET);
+        assertThat(b.pair().drill().holds()).isTrue();
+        restartSecondaryAlone();
+
+        assertThat(a.pair().drill().holds()).isTrue();
+    }
+
+    private void restartSecondaryAlone() throws Exception {
+        b.stop();
+        a.stop();
+        a.open();
+    }
+
+    @Test
     void theSitesDifferUntilTheBucketIsDeselected() throws Exception {
         assertThat(b.pair().verify().equal()).isFalse();
 

@@ -65,7 +65,7 @@ public final class ChangeReceiver {
     private final PointerVerifier proofs;
     private final LocalTargets local;
     private final NamespaceName namespace;
-    private volatile List<String> refused = List.of();
+    private final RefusedBuckets refused;
 
     public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs,
             LocalTargets local) {
@@ -77,6 +77,7 @@ public final class ChangeReceiver {
         this.proofs = proofs;
         this.local = local;
         this.namespace = namespace;
+        this.refused = new RefusedBuckets(directory, namespace);
     }
 
     private List<AccountName> accounts() {
@@ -344,7 +345,7 @@ public final class ChangeReceiver {
                 || (namespace.contains(account) && directory.containersOf(account).isEmpty());
     }
 
-    public Message.Answered take(Message.Accounts accounts) {
+    public Message.Answered take(Message.Accounts accounts) throws ObjectStoreException {
         if (accounts.bucketsOnly().isEmpty()) {
             keys.takeOver(accounts.keys(), followingAccounts(accounts.containers()));
         }
@@ -379,15 +380,14 @@ public final class ChangeReceiver {
             Optional<String> _ = settle(other, /* isSent= */ false);
         }
         accounts.limits().forEach((account, limits) -> limit(new AccountName(account), limits));
-        refused = accounts.containers().stream().map(container -> container.name().value())
-                .filter(problems::containsKey).sorted().toList();
+        refused.replace(accounts.containers().stream().map(container -> container.name().value())
+                .filter(problems::containsKey).sorted().toList());
         return new Message.Adopted(problems, kept, accounts.others().stream()
                 .filter(other -> Boolean.FALSE.equals(sent.get(other)) && isHere(other)).toList());
     }
 
-    /** The refused buckets of the last announcement. Empty after a restart, until the primary repeats it. */
     public MissingBuckets missing() {
-        return new MissingBuckets(refused, List.of());
+        return new MissingBuckets(refused.names(), List.of());
     }
 
     private static Optional<String> problem(Outcome made) {
