@@ -5,6 +5,9 @@
 @param Promotion promotion
 <form hx-post="/sites/promote" hx-target="next .answer" hx-disabled-elt="find button">
 <input type="hidden" name="lost" value="${promotion.isLost() ? "yes" : "no"}">
+@if(promotion.site().problem() != null)
+<p class="notice bad"><strong>Check this first.</strong> ${Words.sentence(promotion.site().problem())}.</p>
+@endif
 @if(promotion.isLost())
 <p><strong>Site ${promotion.site().name()} does not answer.</strong> Last contact: ${Words.second(promotion.site().heard())}. If it is lost, you can force a failover to this site:</p>
 <ul>
@@ -17,7 +20,7 @@
 @template.part.deed(visit = visit, needs = "operator", label = "Site " + promotion.site().name() + " is lost: force failover", look = "main danger")
 @else
 <ul>
-<li>Site ${promotion.site().name()} stops accepting writes, sends its remaining changes, and becomes the secondary. No data is lost.</li>
+<li>Site ${promotion.site().name()} stops accepting writes, sends its remaining changes, and becomes the secondary.@if(promotion.site().problem() == null) No data is lost.@endif</li>
 <li>Clients get 503 for a moment, and their libraries try again.</li>
 <li>Then send the clients here. Load balancers that ask for <code>/health/primary</code> switch automatically.</li>
 </ul>

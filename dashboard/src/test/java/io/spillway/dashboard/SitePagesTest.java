@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 
 import gg.jte.generated.precompiled.JtesitesGenerated;
+import gg.jte.generated.precompiled.part.JtepromotionGenerated;
 import io.spillway.admin.SiteAnswer;
 import io.spillway.admin.SiteAnswer.BucketAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
@@ -42,6 +43,20 @@ class SitePagesTest {
             assertThat(page.contains("3 changes of the former primary did not replicate before the failover"))
                     .isEqualTo(left == 3);
         }
+    }
+
+    @Test
+    void aSwitchoverPromisesNoLossOnlyWithoutAProblem() {
+        SiteAnswer refusing = new SiteAnswer("FOLLOWS", "paris", null, 1, List.of("*"), NOW, NOW, List.of(), List.of(),
+                List.of(), "the secondary does not accept bucket taken", 0);
+
+        assertThat(promotionForm(site(NOW))).contains("No data is lost");
+        assertThat(promotionForm(refusing)).contains("does not accept bucket taken").doesNotContain("No data is lost");
+    }
+
+    private static String promotionForm(SiteAnswer site) {
+        return HostileNamesTest
+                .page(out -> JtepromotionGenerated.render(out, null, HostileNamesTest.VISIT, new Promotion(site, NOW)));
     }
 
     private static SiteAnswer site(Instant heard, BucketAnswer... buckets) {

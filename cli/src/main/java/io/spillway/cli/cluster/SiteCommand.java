@@ -214,8 +214,9 @@ public final class SiteCommand extends ConsoleCommand {
             if (!lost && now.name() != null && !now.role().equals("WRITES")) {
                 confirmation
                         .require("Site " + now.name()
-                                + " stops accepting writes, sends its remaining changes, and becomes the secondary. No"
-                                + " data is lost. Clients get 503 briefly, and must then write here." + TAKES_TARGETS
+                                + " stops accepting writes, sends its remaining changes, and becomes the secondary."
+                                + (now.problem() == null ? " No data is lost." : "")
+                                + " Clients get 503 briefly, and must then write here." + TAKES_TARGETS
                                 + settings);
             }
             if (lost && now.name() != null) {
