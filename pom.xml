@@ -96,8 +96,10 @@
     <!-- Keeps JDK 25 quiet: SQLite, Netty and zstd load native code, protobuf still uses Unsafe. -->
     <jvm.quiet>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.quiet>
     <!-- Tests are short: the second compiler costs them a quarter of their CPU time and never pays it back.
-         With the default sizes, loading and compiling classes sets off full collections. -->
-    <surefire.jvm>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:MetaspaceSize=256m</surefire.jvm>
+         With the default sizes, loading and compiling classes sets off full collections. Huge pages save page faults. -->
+    <surefire.jvm>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages -Xlog:pagesize=off ${tests.bytecode}</surefire.jvm>
+    <!-- Loading classes is much of a test's time. A module that generates bytecode empties this, so that it is verified. -->
+    <tests.bytecode>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.bytecode>
     <!-- Where tests put their folders; mvnw names one in memory. -->
     <tests.folder>${java.io.tmpdir}</tests.folder>
     <!-- Otherwise a node in the tests' own process unpacks the native libraries into a folder that goes with one test. -->

@@ -9,6 +9,9 @@
   </parent>
   <artifactId>functions</artifactId>
   <name>Spillway: functions</name>
+  <properties>
+    <tests.bytecode/>
+  </properties>
   <dependencies>
     <dependency><groupId>com.dylibso.chicory</groupId><artifactId>wasm</artifactId></dependency>
     <dependency><groupId>com.dylibso.chicory</groupId><artifactId>runtime</artifactId></dependency>

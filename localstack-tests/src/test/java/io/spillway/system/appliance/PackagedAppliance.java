@@ -41,13 +41,16 @@ public final class PackagedAppliance {
         command.add("-XX:TieredStopAtLevel=1");
         // With the default sizes, loading and compiling classes sets off full collections.
         command.addAll(List.of("-XX:ReservedCodeCacheSize=240m", "-XX:MetaspaceSize=128m"));
+        // Cheaper starts. DemoIT and the package tests go through the launcher, which verifies bytecode.
+        command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
+                "-XX:ArchiveRelocationMode=0", "-XX:-AOTReplayTraining", "-XX:+UseTransparentHugePages"));
         command.addAll(jvmOptions);
         if (cache == Cache.STARTUP) {
             // The JVM ignores a cache that was trained with other module options.
             command.add("--add-exports=java.base/jdk.internal.module=ALL-UNNAMED");
         }
         command.addAll(List.of("-XX:AOTCache=" + lib.resolveSibling(cache.file()), "-Xlog:disable",
-                "-Xlog:all=warning:stderr", "-Xlog:aot=off:stderr", "-Xlog:cds=off:stderr",
+                "-Xlog:all=warning:stderr", "-Xlog:aot=off:stderr", "-Xlog:cds=off:stderr", "-Xlog:pagesize=off:stderr",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow", "-cp", lib.resolve("*").toString(),
                 "io.spillway.appliance.Main"));
