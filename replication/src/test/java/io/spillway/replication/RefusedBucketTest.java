@@ -73,6 +73,46 @@ class RefusedBucketTest extends TwoSites {
         assertThat(a.pair().drill().holds()).isTrue();
     }
 
+    @Test
+    void aLostPrimaryKeepsItsBucketWhenItReturns() throws Exception {
+        assertThat(b.pair().drill().holds()).isFalse();
+        failOverAndRejoin();
+
+        assertThat(b.read(TAKEN, "k")).isEqualTo(text("b"));
+        assertThat(a.pair().status().orElseThrow().alone()).containsExactly(TAKEN);
+        a.pair().replicate(List.of("*"), List.of(), List.of());
+        assertThat(a.pair().drill().holds()).isFalse();
+    }
+
+    @Test
+    void aNamesakeThatWasSetAsideBeforeAnyRefusalIsNoCopy() throws Exception {
+        select(BUCKET);
+        b.create("twin");
+        b.put("twin", "k", text("b"));
+        a.pair().promote(false);
+        b.stop();
+        a.create("twin");
+        a.put("twin", "k", text("a"));
+        a.pair().replicate(List.of(BUCKET, "twin"), List.of(), List.of());
+        a.stop();
+        b.open();
+        b.pair().promote(true);
+        a.open();
+        b.put(BUCKET, "later", text("b"));
+        SiteOnDisk.awaitEqual(b, a, BUCKET);
+
+        assertThat(b.pair().status().orElseThrow().alone()).contains("twin");
+        assertThat(b.pair().status().orElseThrow().kept()).isEmpty();
+    }
+
+    private void failOverAndRejoin() throws Exception {
+        restartSecondaryAlone();
+        a.pair().promote(true);
+        b.open();
+        a.put(BUCKET, "later", text("a"));
+        SiteOnDisk.awaitEqual(a, b, BUCKET);
+    }
+
     private void restartSecondaryAlone() throws Exception {
         b.stop();
         a.stop();

@@ -280,7 +280,8 @@ public final class SiteRoles {
             // Its copy stays as it is, so the two go their own ways: one takes writes when its site does, the other one never.
             return;
         }
-        if (site.role() == Role.FOLLOWS && replicator.isRefused(container.ref())) {
+        if (site.role() == Role.FOLLOWS
+                && (replicator.isRefused(container.ref()) || replicator.chosen().wasRefused(container))) {
             replicator.chosen().keepOwn(container);
         }
         if (site.role() == Role.FOLLOWS && replicator.chosen().isOwn(container)) {

@@ -383,7 +383,16 @@ public final class ChangeReceiver {
         refused.replace(accounts.containers().stream().map(container -> container.name().value())
                 .filter(problems::containsKey).sorted().toList());
         return new Message.Adopted(problems, kept, accounts.others().stream()
-                .filter(other -> Boolean.FALSE.equals(sent.get(other)) && isHere(other)).toList());
+                .filter(other -> Boolean.FALSE.equals(sent.get(other)) && hasContents(other)).toList());
+    }
+
+    /** A namesake of the primary's bucket is no copy of it, once a failover has set all its objects aside. */
+    private boolean hasContents(ContainerRef container) {
+        try {
+            return isHere(container) && stream.standing(container).position() > 0;
+        } catch (ObjectStoreException _) {
+            return false;
+        }
     }
 
     public MissingBuckets missing() {

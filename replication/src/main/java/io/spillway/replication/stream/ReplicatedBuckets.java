@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
@@ -22,6 +23,8 @@ import io.spillway.replication.site.SiteContext;
 public final class ReplicatedBuckets {
     /** Marks buckets of this site that the other one has nothing to do with, whatever it names. */
     private static final String OWN = "own";
+    /** Marks buckets that the secondary did not accept. A failover must not set their objects aside, even after a restart. */
+    private static final String REFUSED = "refused";
 
     private final SiteContext members;
     private final SealedSites sites;
@@ -116,6 +119,18 @@ public final class ReplicatedBuckets {
         return stream.keepsCopy(container.ref(), OWN);
     }
 
+    public boolean wasRefused(ContainerEntry container) throws ObjectStoreException {
+        return stream.keepsCopy(container.ref(), REFUSED);
+    }
+
+    void markRefused(ContainerEntry container) throws ObjectStoreException {
+        // An earlier release would not remove the mark.
+        if (directory.levels().current().isAtLeast(FormatLevel.V25) && stream.isWriting(container.ref())
+                && !wasRefused(container)) {
+            stream.keepCopy(container.ref(), REFUSED);
+        }
+    }
+
     /** Whether somebody here wants the other site to get a bucket. */
     private boolean isChosen(Site site, List<String> patterns, ContainerEntry container) throws ObjectStoreException {
         return members.isChosen(site, isOwn(container) ? List.of() : patterns, container);
@@ -128,6 +143,9 @@ public final class ReplicatedBuckets {
 
     /** Somebody may have chosen otherwise while the other site was told, and then nothing may leave the bucket. */
     synchronized void follow(ContainerEntry container) throws ObjectStoreException {
+        if (wasRefused(container)) {
+            stream.endCopy(container.ref(), REFUSED);
+        }
         Optional<Site> site = sites.find();
         if (site.isPresent() && isSent(site.get(), container)) {
             stream.follow(container.ref(), ChangeSender.FOLLOWER);

@@ -462,8 +462,12 @@ public final class Replicator implements AutoCloseable {
         for (ContainerEntry container : sent) {
             // Only now: a bucket that the other site has not heard of would be left behind there unseen.
             // A deleted one was left already, and would hold up a hand-over.
-            if (!troubles.containsKey(container.name().value()) && !isDeleted(container.ref())
-                    && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+            if (isDeleted(container.ref()) || stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+                continue;
+            }
+            if (troubles.containsKey(container.name().value())) {
+                chosen.markRefused(container);
+            } else {
                 chosen.follow(container);
             }
         }
