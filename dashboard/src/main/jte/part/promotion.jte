@@ -5,9 +5,9 @@
 @param Promotion promotion
 <form hx-post="/sites/promote" hx-target="next .answer" hx-disabled-elt="find button">
 <input type="hidden" name="lost" value="${promotion.isLost() ? "yes" : "no"}">
-@if(promotion.site().problem() != null)
-<p class="notice bad"><strong>Check this first.</strong> ${Words.sentence(promotion.site().problem())}.</p>
-@endif
+@for(String warning : promotion.site().refusalWarnings())
+<p class="notice bad">${warning}</p>
+@endfor
 @if(promotion.isLost())
 <p><strong>Site ${promotion.site().name()} does not answer.</strong> Last contact: ${Words.second(promotion.site().heard())}. If it is lost, you can force a failover to this site:</p>
 <ul>

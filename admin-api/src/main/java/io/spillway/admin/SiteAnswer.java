@@ -21,11 +21,25 @@ import org.jspecify.annotations.Nullable;
  * @param kept buckets that are no longer replicated and whose copy stays as it is, whatever is deleted at the other site
  * @param problem why nothing goes on now
  * @param left objects that a lost site had alone, over which nobody has decided yet
+ * @param refused selected buckets that the secondary does not accept; null from earlier releases
  */
 @Serdeable
 public record SiteAnswer(String role, @Nullable String name, @Nullable String endpoint, long epoch,
         List<String> patterns, @Nullable Instant heard, @Nullable Instant complete, List<BucketAnswer> buckets,
-        List<String> alone, List<String> kept, @Nullable String problem, long left) {
+        List<String> alone, List<String> kept, @Nullable String problem, long left,
+        @Nullable List<String> refused) {
+    /** For the operator of the secondary, before and after its promotion. */
+    public List<String> refusalWarnings() {
+        if (refused == null || !role.equals("FOLLOWS")) {
+            return List.of();
+        }
+        return refused.stream()
+                .map(bucket -> "Bucket " + bucket + " of site " + name
+                        + " was refused, so its objects are missing here."
+                        + " Clients may find another bucket under that name.")
+                .toList();
+    }
+
     /**
      * A bucket that is replicated.
      *

@@ -100,7 +100,7 @@ class HostileNamesTest {
         SiteAnswer site = new SiteAnswer("FOLLOWS", name, name, 1, List.of(name), now, now, List.of(
                 new SiteAnswer.BucketAnswer(name, true, 0, 1,
                         List.of(new SiteAnswer.LateAnswer(name, name, name, now)))),
-                List.of(name), List.of(name), name, 0);
+                List.of(name), List.of(name), name, 0, List.of(name));
         String sites = page(out -> JtesitesGenerated.render(out, null, VISIT, new SitePages.Sites(site,
                 new SiteAnswer.SiteSettingsAnswer(true, List.of(new SiteAnswer.DifferenceAnswer(name, name, true)),
                         List.of(name)),

@@ -35,7 +35,7 @@ class SitePagesTest {
     void whatALostSiteHadAloneNeedsSomebody() {
         for (long left : new long[]{0, 3}) {
             SiteAnswer site = new SiteAnswer("WRITES", "paris", null, 2, List.of("*"), NOW, NOW, List.of(), List.of(),
-                    List.of(), null, left);
+                    List.of(), null, left, List.of());
             String page = HostileNamesTest.page(out -> JtesitesGenerated.render(out, null, HostileNamesTest.VISIT,
                     new Sites(site, new SiteAnswer.SiteSettingsAnswer(false, List.of(), List.of()),
                             new SiteHistoryAnswer(List.of(), List.of(), List.of()),
@@ -48,10 +48,11 @@ class SitePagesTest {
     @Test
     void aSwitchoverPromisesNoLossOnlyWithoutAProblem() {
         SiteAnswer refusing = new SiteAnswer("FOLLOWS", "paris", null, 1, List.of("*"), NOW, NOW, List.of(), List.of(),
-                List.of(), "the secondary does not accept bucket taken", 0);
+                List.of(), "the secondary does not accept bucket taken", 0, List.of("taken"));
 
         assertThat(promotionForm(site(NOW))).contains("No data is lost");
-        assertThat(promotionForm(refusing)).contains("does not accept bucket taken").doesNotContain("No data is lost");
+        assertThat(promotionForm(refusing)).contains("Bucket taken of site paris was refused")
+                .doesNotContain("No data is lost");
     }
 
     private static String promotionForm(SiteAnswer site) {
@@ -61,6 +62,6 @@ class SitePagesTest {
 
     private static SiteAnswer site(Instant heard, BucketAnswer... buckets) {
         return new SiteAnswer("FOLLOWS", "paris", null, 1, List.of("*"), heard, NOW.minusSeconds(61),
-                List.of(buckets), List.of(), List.of(), null, 0);
+                List.of(buckets), List.of(), List.of(), null, 0, null);
     }
 }

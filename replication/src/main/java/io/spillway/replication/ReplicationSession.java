@@ -589,7 +589,8 @@ final class ReplicationSession implements AutoCloseable {
         settings.problem().ifPresent(troubles::add);
         replicator.stillThere().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
         return new PairStatus(site, roles.heard(), roles.complete(), buckets, alone, kept,
-                troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)));
+                troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)),
+                (site.role() == Role.FOLLOWS ? receiver.missing() : replicator.missing()).refused());
     }
 
     /** The sites go their own ways, once this is closed. */

@@ -430,7 +430,7 @@ public final class SitePair implements AutoCloseable {
     public Optional<PairStatus> status() {
         return Optional.ofNullable(conversation).map(ReplicationSession::status)
                 .or(() -> sites.find().map(site -> new PairStatus(site, Optional.empty(), site.complete(), Map.of(),
-                        List.of(), List.of(), Optional.of(TAKES_OVER))));
+                        List.of(), List.of(), Optional.of(TAKES_OVER), List.of())));
     }
 
     private ReplicationSession conversation() throws IOException {

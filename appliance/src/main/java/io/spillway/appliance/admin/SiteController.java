@@ -62,7 +62,7 @@ public class SiteController {
         long left = pair().flatMap(SitePair::lag).map(ReplicationLag::left).orElse(0L);
         return pair().flatMap(SitePair::status).map(status -> answer(status, left))
                 .orElse(new SiteAnswer("ALONE", null, null, 0, List.of(), null, null, List.of(), List.of(),
-                        List.of(), null, 0));
+                        List.of(), null, 0, List.of()));
     }
 
     /** Waits for another site to add this one, which then follows. */
@@ -284,7 +284,7 @@ public class SiteController {
                                                 late.since()))
                                         .toList()))
                         .toList(),
-                status.alone(), status.kept(), status.problem().orElse(null), left);
+                status.alone(), status.kept(), status.problem().orElse(null), left, status.refused());
     }
 
     /** @param token by which the other site is to be known; a new one if not said */

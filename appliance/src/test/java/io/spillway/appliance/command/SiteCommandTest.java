@@ -20,7 +20,7 @@ class SiteCommandTest {
         List<LateAnswer> objects = IntStream.range(0, Math.min(late, 100))
                 .mapToObj(i -> new LateAnswer("k" + i, "null", "the disk there is full", NOW)).toList();
         return new SiteAnswer("WRITES", "cloud", null, 1, List.of("*"), NOW, complete,
-                List.of(new BucketAnswer("photos", true, 0, late, objects)), List.of(), List.of(), null, left);
+                List.of(new BucketAnswer("photos", true, 0, late, objects)), List.of(), List.of(), null, left, null);
     }
 
     @Test
@@ -43,7 +43,7 @@ class SiteCommandTest {
     @Test
     void aCopyThatStaysIsNamed() {
         SiteAnswer site = new SiteAnswer("WRITES", "cloud", null, 1, List.of("*"), NOW, NOW, List.of(),
-                List.of("own"), List.of("archive"), null, 0);
+                List.of("own"), List.of("archive"), null, 0, null);
         assertThat(SiteCommand.text(site, 10)).contains("only this site has: own\n",
                 "no longer replicated; cloud keeps its copy: archive\n");
     }

@@ -210,14 +210,15 @@ public final class SiteCommand extends ConsoleCommand {
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             SiteAnswer now = client.call(SiteCalls.status());
-            String settings = SiteSettingsCommand.problems(client) + problem(now);
+            String settings = SiteSettingsCommand.problems(client);
+            now.refusalWarnings().forEach(answer::preface);
             if (!lost && now.name() != null && !now.role().equals("WRITES")) {
                 confirmation
                         .require("Site " + now.name()
                                 + " stops accepting writes, sends its remaining changes, and becomes the secondary."
                                 + (now.problem() == null ? " No data is lost." : "")
                                 + " Clients get 503 briefly, and must then write here." + TAKES_TARGETS
-                                + settings);
+                                + settings + problem(now));
             }
             if (lost && now.name() != null) {
                 long late = now.buckets().stream().mapToLong(BucketAnswer::late).sum();
@@ -230,7 +231,7 @@ public final class SiteCommand extends ConsoleCommand {
                                 : ", and so are " + late
                                         + " objects that spillway site status names.")
                         + incomplete(now) + " Clients must no longer reach site " + now.name() + "." + TAKES_TARGETS
-                        + settings);
+                        + settings + problem(now));
             }
             Map<String, Object> promotion = new HashMap<>(Map.of("lost", lost));
             String promoted = client.json(SiteCalls.promote(promotion));

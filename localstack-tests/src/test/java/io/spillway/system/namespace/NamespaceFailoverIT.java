@@ -139,7 +139,9 @@ class NamespaceFailoverIT {
         assertThat(primary.run("site verify").code()).isEqualTo(4);
         assertThat(primary.refused("site replicate --end confidential --yes")).contains(refusal);
         assertThat(secondary.refused("site fail-back --yes")).contains(refusal);
-        assertThat(secondary.done("site promote --yes")).contains(refusal);
+        var promotion = secondary.run("site promote --yes --json");
+        assertThat(promotion.code()).isZero();
+        assertThat(promotion.err()).contains("confidential", "was refused");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
  * @param alone buckets that only this site has
  * @param kept buckets that are no longer replicated and whose copy stays as it is; also those that are deleted here altogether
  * @param problem why nothing goes on now
+ * @param refused selected buckets that the secondary does not accept
  */
 public record PairStatus(Site site, Optional<Instant> heard, Instant complete, Map<String, BucketProgress> buckets,
-        List<String> alone, List<String> kept, Optional<String> problem) {}
+        List<String> alone, List<String> kept, Optional<String> problem, List<String> refused) {}
