@@ -86,6 +86,9 @@ class QualifyTest(unittest.TestCase):
     def test_the_profile_faults_may_not_defer_a_test(self) -> None:
         self.assertEqual(self.qualify("faults", SECOND="<skipped message='isTriedWhole is false'/>")["faults"], "INCOMPLETE")
 
+    def test_a_case_without_a_package_counts_for_its_report(self) -> None:
+        self.assertEqual(self.qualify("verify", BETWEEN="""report RulesTest '<testcase classname="RulesTest" name="A"/>'""")["verify"], "passed")
+
     def test_a_step_passes_only_if_its_tests_ran(self) -> None:
         for name, value, verdict in [("SECOND", "<skipped message='isTriedWhole is false'/>", "passed"),
                                      ("BEFORE", "exit", "INCOMPLETE"),
