@@ -1,6 +1,8 @@
 package io.spillway.dashboard;
 
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -76,9 +78,10 @@ class ForecastTest {
 
     @Test
     void fullDisksHaveADay() {
-        assertThat(forecast(new Room(GIB, Instant.parse("2027-03-21T12:00:00Z"), null), week(1, "tier to cold", 1, 0))
-                .room())
-                .isEqualTo("Without moves the disks are full on 21 Mar 2027; with them not in these 13 weeks.");
+        // The page uses the machine's zone, and omits the current year.
+        ZonedDateTime full = ZonedDateTime.now(ZoneId.systemDefault()).plusYears(2).withMonth(3).withDayOfMonth(21);
+        assertThat(forecast(new Room(GIB, full.toInstant(), null), week(1, "tier to cold", 1, 0)).room()).isEqualTo(
+                "Without moves the disks are full on 21 Mar %s; with them not in these 13 weeks.", full.getYear());
         assertThat(forecast(new Room(0, null, null)).room()).isEmpty();
     }
 

@@ -185,7 +185,7 @@ class SitePairTest extends TwoSites {
         a.put(BUCKET, "k", bytes(10, 1));
         ObjectRef ref = ObjectRef.current(bucket, new ObjectKey("k"));
         a.store().lock(context(), ref, new ObjectLock.Change.Retain(Optional.of(new ObjectLock.Retention(
-                ObjectLock.Mode.COMPLIANCE, Instant.parse("2030-01-01T00:00:00Z")))), ObjectLock.Bypass.NONE);
+                ObjectLock.Mode.COMPLIANCE, Instant.parse("2100-01-01T00:00:00Z")))), ObjectLock.Bypass.NONE);
         a.store().tagContainer(context(), bucket, new Tags(java.util.Map.of("a", "b")));
         awaitEqual(a, b, BUCKET);
     }
