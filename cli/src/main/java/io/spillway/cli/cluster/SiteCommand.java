@@ -199,7 +199,7 @@ public final class SiteCommand extends ConsoleCommand {
 
     @Command(name = "promote", description = {"Fails over: promotes this site to primary.",
             "In a planned failover, the primary stops accepting writes, sends its remaining changes and"
-                    + " becomes the secondary. No data is lost.",
+                    + " becomes the secondary. Replicated buckets lose no data.",
             "If the primary is unreachable, --lost forces the failover, without the writes that were not yet"
                     + " replicated. When the old primary returns, it becomes the secondary and keeps those writes: see"
                     + " \"spillway site left-behind list\".",
