@@ -49,6 +49,8 @@ class MetricsDocumentTest {
 
     @TempDir
     private static Path folder;
+    /** The tiered object and both versions of the protected one. */
+    private static final String ALL_COPIED = "spillway_tier_moved_objects_total{target=\"cold\"} 3.0";
     private static String scraped = "";
 
     private record Metric(String type, String help, TreeSet<String> labels) {}
@@ -106,6 +108,7 @@ class MetricsDocumentTest {
             tier.routes().engine().protector().roundNow();
             tier.put("safe", "note", new byte[700]);
             tier.put("safe", "note", new byte[300]);
+            tier.routes().engine().protector().roundNow();
             tier.routes().alerts().put(new AlertChannel("chat", "https://localhost/", true, "", "", "", ""));
             metrics.iamEnded("AssumeRole", 200);
             metrics.swiftEnded(Optional.empty(), 200);
@@ -115,7 +118,7 @@ class MetricsDocumentTest {
             // The collector tells of a pause only after one, and from a thread of its own.
             System.gc();
             for (int i = 0; i < 2400 && !(scraped.contains("spillway_jvm_gc_pause_seconds_max")
-                    && scraped.contains("spillway_protection_history_bytes")); i++) {
+                    && scraped.contains("spillway_protection_history_bytes") && scraped.contains(ALL_COPIED)); i++) {
                 scraped = metrics.scrape();
                 Thread.sleep(50);
             }
@@ -124,7 +127,7 @@ class MetricsDocumentTest {
 
     @Test
     void whatTheTierDidIsCounted() {
-        assertThat(scraped.lines()).contains("spillway_tier_moved_objects_total{target=\"cold\"} 1.0",
+        assertThat(scraped.lines()).contains(ALL_COPIED,
                 "spillway_tier_released_objects_total{target=\"cold\"} 1.0", "spillway_tier_recalled_objects_total 1.0",
                 "spillway_s3_requests_total{operation=\"GetObject\",status=\"200\"} 1.0",
                 "spillway_s3_request_seconds_bucket{operation=\"GetObject\",le=\"0.005\"} 0",
