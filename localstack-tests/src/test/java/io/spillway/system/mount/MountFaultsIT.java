@@ -159,7 +159,7 @@ class MountFaultsIT extends MountScenario {
     @Test
     void aPutFunctionGetsALargeFileWholeOrNotAtAll() throws IOException {
         CommandProcess deploy = CommandProcess.within("function", "deploy", "../functions/examples/wasm/redact.wasm",
-                "--name", "redact", "--on", "put:" + BUCKET + "/checked/", "--data", data());
+                "--name", "redact", "--on", "put:" + BUCKET + "/checked/", "--timeout", "2m", "--data", data());
         assertThat(deploy.code()).as(deploy.toString()).isZero();
         mount.sh("mkdir checked; yes $(seq 100) | head -c 20M >../text; dd if=../text of=checked/fits bs=1M count=9");
 
