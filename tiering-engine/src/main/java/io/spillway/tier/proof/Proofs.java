@@ -1,21 +1,28 @@
 package io.spillway.tier.proof;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Locale;
 
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.ChecksumCalculation;
 import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.StoredObject;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.target.Target;
 
 /** Makes and compares the evidence of remote objects. */
 public final class Proofs {
+    /** No cloud takes smaller parts. */
+    private static final long MIN_PART_BYTES = 5 << 20;
+
     private Proofs() {}
 
     /** Opens the source of the bytes that should be there; asked for only when the target's digest has to be made again. */
@@ -59,6 +66,25 @@ public final class Proofs {
     public static Evidence again(Target target, RemoteObject remote, Evidence first, Instant now)
             throws CloudException {
         return again(target, target.store()::stat, remote, first, now);
+    }
+
+    /**
+     * Reads the last byte of an object that an upload of unknown outcome has left. A service may lose the bytes when a multipart
+     * upload is completed twice, and still report their length and checksum.
+     */
+    public static void requireLastByte(Target target, StoredObject found) throws CloudException {
+        if (found.length() <= MIN_PART_BYTES || ObjectStat.isArchive(target.storageClass())) {
+            return;
+        }
+        try (CloudContent end = target.store().open(found.ref().ref(), ReadRange.of(found.length() - 1, 1))) {
+            if (!end.fill(ByteBuffer.allocate(1))) {
+                throw new CloudException.Corrupt(
+                        "object " + found.key() + " in target " + target.name()
+                                + " is shorter than the target reports");
+            }
+        } catch (CloudException.Archived _) {
+            // Without a restore, the checksum is the only evidence.
+        }
     }
 
     /** How a target is asked for an object. */

@@ -27,9 +27,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 /** Uploads that meet something under their key, are overtaken, or take long. */
 class UploadFaultsTest extends EngineScenario {
-    /** The second is sent in parts. */
+    /** The larger ones are sent in parts. */
     @ParameterizedTest
-    @ValueSource(ints = {70_000, (1 << 20) + 1000})
+    @ValueSource(ints = {70_000, (1 << 20) + 1000, 6 << 20})
     void aPutThatMeetsItsOwnBytesTakesThem(int length) throws Exception {
         byte[] bytes = bytes(3, length);
         node.put("k", bytes);
@@ -43,6 +43,29 @@ class UploadFaultsTest extends EngineScenario {
         assertThat(remoteKeys()).hasSize(1).allMatch(key -> key.endsWith("-1.pack"));
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(node.read("k")).isEqualTo(bytes);
+    }
+
+    /** LocalStack, for one, empties an object whose completions overlap, and keeps its length and checksum. */
+    @Test
+    void anObjectThatLostItsBytesInARepeatedCompletionIsUploadedAgain() throws Exception {
+        byte[] large = bytes(4, 6 << 20);
+        node.put("k", large);
+        faults.onNextPut((store, key, source, condition, journal) -> {
+            store.put(key, source, condition, journal);
+            faults.onOpen((reader, ref, range) -> {
+                if (ref.key().equals(key)) {
+                    throw new CloudException.Corrupt("it has fewer bytes than announced");
+                }
+                return reader.open(ref, range);
+            });
+            throw new CloudException.PreconditionFailed("there is one already");
+        });
+
+        tier();
+
+        assertThat(node.settle(monthAhead())).isTrue();
+        assertThat(location()).isInstanceOf(Location.Remote.class);
+        assertThat(node.read("k")).isEqualTo(large);
     }
 
     /** Sent again under another key its parts would be paid for twice. */

@@ -41,7 +41,7 @@ final class S3Clients {
         S3ClientBuilder client = S3Client.builder().region(Region.of(target.region()))
                 .credentialsProvider(new SourcedCredentials(access.credentials()))
                 .httpClientBuilder(new StallWatchingClient.Factory(
-                        http(limits, access.network()).expectContinueEnabled(false), limits.silence()))
+                        timeout -> http(limits, access.network()).socketTimeout(timeout), limits.silence()))
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(!dialect.has(Deviation.NO_TRAILERS)))
                 .overrideConfiguration(override -> override.apiCallAttemptTimeout(limits.attempt())
                         .apiCallTimeout(limits.call()).defaultProfileFile(NO_PROFILES).defaultProfileName("none")
@@ -65,7 +65,7 @@ final class S3Clients {
     private static Apache5HttpClient.Builder http(S3Settings.Limits limits, Network network) {
         Apache5HttpClient.Builder http = Apache5HttpClient.builder().maxConnections(limits.connections())
                 .connectionTimeout(limits.connect()).connectionAcquisitionTimeout(limits.attempt())
-                .socketTimeout(limits.silence());
+                .expectContinueEnabled(false);
         if (network.addsAuthorities()) {
             http.tlsTrustManagersProvider(network::trustManagers);
         }

@@ -7,6 +7,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.function.Function;
 
 import io.spillway.line.Lane;
 import software.amazon.awssdk.http.ContentStreamProvider;
@@ -14,6 +15,7 @@ import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.utils.AttributeMap;
 
 /**
@@ -27,10 +29,14 @@ record StallWatchingClient(SdkHttpClient client, Duration silence) implements Sd
     private static final int LOOKS = 60;
 
     /** The SDK closes an HTTP client only if it has built it. */
-    record Factory(SdkHttpClient.Builder<?> inner, Duration silence) implements SdkHttpClient.Builder<Factory> {
+    record Factory(Function<Duration, SdkHttpClient.Builder<?>> withReadTimeout,
+            Duration silence) implements SdkHttpClient.Builder<Factory> {
         @Override
         public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
-            return new StallWatchingClient(inner.buildWithDefaults(defaults), silence);
+            return new CompletionAwaitingClient(
+                    timeout -> new StallWatchingClient(withReadTimeout.apply(timeout).buildWithDefaults(defaults),
+                            timeout),
+                    silence);
         }
     }
 
@@ -62,7 +68,8 @@ record StallWatchingClient(SdkHttpClient client, Duration silence) implements Sd
         private Watched(HttpExecuteRequest unwatched, ContentStreamProvider body) {
             // Any other request could leave a second version if it were repeated.
             boolean repeatable = unwatched.httpRequest().firstMatchingRawQueryParameter("partNumber").isPresent()
-                    || unwatched.httpRequest().firstMatchingHeader("If-None-Match").isPresent()
+                    || unwatched.httpRequest().method() == SdkHttpMethod.PUT
+                            && unwatched.httpRequest().firstMatchingHeader("If-None-Match").isPresent()
                             && unwatched.httpRequest().encodedPath().endsWith(".pack");
             this.slot = Lane.currentSlot().filter(_ -> repeatable);
             this.request = client.prepareRequest(HttpExecuteRequest.builder().request(unwatched.httpRequest())

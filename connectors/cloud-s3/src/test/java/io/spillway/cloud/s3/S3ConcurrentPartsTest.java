@@ -11,8 +11,11 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudSource.BytesSource;
@@ -27,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Uploads four parts of zeros to a service that holds some of them back. */
 class S3ConcurrentPartsTest {
+    private static final Duration NEVER = Duration.ofMinutes(3);
     private static final int PART = 5 << 20;
     private static final BytesSource SOURCE = new BytesSource(new byte[4 * PART]);
     private static final BytesSource ONE_PART = new BytesSource(new byte[PART]);
@@ -38,16 +42,8 @@ class S3ConcurrentPartsTest {
 
     @Test
     void partsRunTogetherAStragglerIsRepeatedAndThrottlingIsHeard() throws Exception {
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setExecutor(Thread::startVirtualThread);
-        server.createContext("/", this::answer);
-        server.start();
-        URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        Duration never = Duration.ofMinutes(3);
-        try (CloudStore store = new S3CloudStore(new S3Target("bucket", "eu-central-1", Optional.of(endpoint), ""),
-                new S3Settings("STANDARD", S3Settings.ConditionalWrites.SUPPORTED, new S3Settings.Parts(PART, PART),
-                        new S3Settings.Limits(never, never, never, never, 3, 8)),
-                () -> new S3CloudStore.S3Credentials("key", "secret", Optional.empty()))) {
+        HttpServer server = serve(this::answer);
+        try (CloudStore store = store(server, NEVER)) {
             store.put(new CloudKey("a"), SOURCE, PutCondition.IF_ABSENT, new InMemoryUploadJournal());
 
             assertThat(completion).containsSubsequence("Number>1<", "Number>2<", "Number>3<", "Number>4<");
@@ -58,6 +54,43 @@ class S3ConcurrentPartsTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    @Test
+    void aSilentCompletionIsNotRepeatedWhileItRuns() throws Exception {
+        Duration silence = Duration.ofSeconds(3);
+        AtomicInteger completions = new AtomicInteger();
+        repeated.countDown();
+        HttpServer server = serve(exchange -> {
+            if (exchange.getRequestMethod().equals("POST") && exchange.getRequestURI().getQuery().contains("uploadId")
+                    && completions.incrementAndGet() == 1) {
+                LockSupport.parkNanos(silence.plusSeconds(1).toNanos());
+            }
+            answer(exchange);
+        });
+        try (CloudStore store = store(server, silence)) {
+            store.put(new CloudKey("a"), SOURCE, PutCondition.IF_ABSENT, new InMemoryUploadJournal());
+
+            assertThat(completions).hasValue(1);
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static HttpServer serve(HttpHandler handler) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setExecutor(Thread::startVirtualThread);
+        server.createContext("/", handler);
+        server.start();
+        return server;
+    }
+
+    private static CloudStore store(HttpServer server, Duration silence) {
+        URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        return new S3CloudStore(new S3Target("bucket", "eu-central-1", Optional.of(endpoint), ""),
+                new S3Settings("STANDARD", S3Settings.ConditionalWrites.SUPPORTED, new S3Settings.Parts(PART, PART),
+                        new S3Settings.Limits(NEVER, silence, NEVER, NEVER, 10, 8)),
+                () -> new S3CloudStore.S3Credentials("key", "secret", Optional.empty()));
     }
 
     private void answer(HttpExchange exchange) throws IOException {

@@ -1,0 +1,61 @@
+package io.spillway.cloud.s3;
+
+import java.time.Duration;
+import java.util.function.Function;
+
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpMethod;
+
+/**
+ * Gives CompleteMultipartUpload a longer read timeout. Unlike AWS, some services are silent while they assemble an object, and a retry
+ * that overlaps the first request can destroy it. The SDK sets that timeout per client, so completions get a second one.
+ */
+final class CompletionAwaitingClient implements SdkHttpClient {
+    private static final int TIMEOUT_FACTOR = 20;
+
+    private final Function<Duration, SdkHttpClient> withReadTimeout;
+    private final Duration silence;
+    private final SdkHttpClient usual;
+    private @Nullable SdkHttpClient completions;
+    private boolean closed;
+
+    CompletionAwaitingClient(Function<Duration, SdkHttpClient> withReadTimeout, Duration silence) {
+        this.withReadTimeout = withReadTimeout;
+        this.silence = silence;
+        this.usual = withReadTimeout.apply(silence);
+    }
+
+    @Override
+    public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+        boolean completes = request.httpRequest().method() == SdkHttpMethod.POST
+                && request.httpRequest().firstMatchingRawQueryParameter("uploadId").isPresent();
+        return (completes ? completions() : usual).prepareRequest(request);
+    }
+
+    private synchronized SdkHttpClient completions() {
+        if (closed) {
+            return usual;
+        }
+        if (completions == null) {
+            completions = withReadTimeout.apply(silence.multipliedBy(TIMEOUT_FACTOR));
+        }
+        return completions;
+    }
+
+    @Override
+    public String clientName() {
+        return usual.clientName();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        usual.close();
+        if (completions != null) {
+            completions.close();
+        }
+    }
+}
