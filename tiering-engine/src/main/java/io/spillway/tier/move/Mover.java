@@ -225,7 +225,7 @@ final class Mover {
                 return;
             }
             Proofs.compare(found, target.remote(found, bytes.length(), bytes.crc32c()), () -> bytes, context.now());
-            Proofs.requireLastByte(target, found);
+            Proofs.requireLastByte(target, found.ref(), found.length());
             context.failpoints().after(Step.PROOF);
             cancelUploads(uploading, key);
             removeTwins(uploading, found);

@@ -157,7 +157,7 @@ final class PackSender implements AutoCloseable {
                     new InMemoryUploadJournal());
         } catch (CloudException.OutcomeUnknown | CloudException.PreconditionFailed e) {
             stored = found(target, key, e);
-            Proofs.requireLastByte(target, stored);
+            Proofs.requireLastByte(target, stored.ref(), stored.length());
         }
         context.failpoints().after(Step.PUT);
         return stored;

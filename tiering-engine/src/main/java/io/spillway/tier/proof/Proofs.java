@@ -11,7 +11,9 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudSource;
+import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
@@ -20,9 +22,6 @@ import io.spillway.tier.target.Target;
 
 /** Makes and compares the evidence of remote objects. */
 public final class Proofs {
-    /** No cloud takes smaller parts. */
-    private static final long MIN_PART_BYTES = 5 << 20;
-
     private Proofs() {}
 
     /** Opens the source of the bytes that should be there; asked for only when the target's digest has to be made again. */
@@ -69,21 +68,27 @@ public final class Proofs {
     }
 
     /**
-     * Reads the last byte of an object that an upload of unknown outcome has left. A service may lose the bytes when a multipart
-     * upload is completed twice, and still report their length and checksum.
+     * Reads the last byte of each copy of a large object. A service may lose the bytes when a multipart upload is completed twice, and
+     * still report their length and checksum.
      */
-    public static void requireLastByte(Target target, StoredObject found) throws CloudException {
-        if (found.length() <= MIN_PART_BYTES || ObjectStat.isArchive(target.storageClass())) {
+    public static void requireLastByte(Target target, ExactRef object, long length) throws CloudException {
+        if (length < CloudStore.MULTIPART_THRESHOLD) {
             return;
         }
-        try (CloudContent end = target.store().open(found.ref().ref(), ReadRange.of(found.length() - 1, 1))) {
-            if (!end.fill(ByteBuffer.allocate(1))) {
-                throw new CloudException.Corrupt(
-                        "object " + found.key() + " in target " + target.name()
-                                + " is shorter than the target reports");
+        // A pair's reader would hide one bad copy, and its members do not know the pair's version.
+        CloudRef ref = target.members().size() == 1 ? object.ref() : CloudRef.newest(object.key());
+        for (Target member : target.members()) {
+            if (ObjectStat.isArchive(member.storageClass())) {
+                continue;
             }
-        } catch (CloudException.Archived _) {
-            // Without a restore, the checksum is the only evidence.
+            try (CloudContent end = member.store().open(ref, ReadRange.of(length - 1, 1))) {
+                if (!end.fill(ByteBuffer.allocate(1))) {
+                    throw new CloudException.Corrupt("object " + object.key() + " in target " + member.name()
+                            + " is shorter than the target reports");
+                }
+            } catch (CloudException.Archived _) {
+                // Without a restore, the checksum is the only evidence.
+            }
         }
     }
 

@@ -227,6 +227,7 @@ public final class Releaser {
             tools.failpoints().before(Step.SECOND_PROOF);
             Evidence again = Proofs.again(target, committed.remote(), committed.evidence(),
                     tools.clock().instant().truncatedTo(ChronoUnit.MILLIS));
+            Proofs.requireLastByte(target, target.exact(committed.remote()), committed.remote().length());
             tools.failpoints().after(Step.SECOND_PROOF);
             breaker.answered(target);
             tools.alarms().clear(shredded(target));

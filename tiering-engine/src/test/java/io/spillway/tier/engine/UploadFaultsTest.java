@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 class UploadFaultsTest extends EngineScenario {
     /** The larger ones are sent in parts. */
     @ParameterizedTest
-    @ValueSource(ints = {70_000, (1 << 20) + 1000, 6 << 20})
+    @ValueSource(ints = {70_000, (1 << 20) + 1000, 32 << 20})
     void aPutThatMeetsItsOwnBytesTakesThem(int length) throws Exception {
         byte[] bytes = bytes(3, length);
         node.put("k", bytes);
@@ -48,7 +48,7 @@ class UploadFaultsTest extends EngineScenario {
     /** LocalStack, for one, empties an object whose completions overlap, and keeps its length and checksum. */
     @Test
     void anObjectThatLostItsBytesInARepeatedCompletionIsUploadedAgain() throws Exception {
-        byte[] large = bytes(4, 6 << 20);
+        byte[] large = bytes(4, 32 << 20);
         node.put("k", large);
         faults.onNextPut((store, key, source, condition, journal) -> {
             store.put(key, source, condition, journal);
@@ -65,6 +65,27 @@ class UploadFaultsTest extends EngineScenario {
 
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(location()).isInstanceOf(Location.Remote.class);
+        assertThat(node.read("k")).isEqualTo(large);
+    }
+
+    /** The repeated completion may succeed, or end after the move. */
+    @Test
+    void aLargeObjectThatLostItsBytesAfterItsMoveIsMovedAgain() throws Exception {
+        byte[] large = bytes(4, 32 << 20);
+        node.put("k", large);
+        tier();
+        String emptied = ((Location.Both) location()).copy().key();
+        faults.onOpen((store, ref, range) -> {
+            if (emptied.endsWith(ref.key().value())) {
+                throw new CloudException.Corrupt("it has fewer bytes than announced");
+            }
+            return store.open(ref, range);
+        });
+
+        assertThat(node.settle(monthAhead())).isTrue();
+
+        assertThat(location()).isInstanceOfSatisfying(Location.Remote.class,
+                remote -> assertThat(remote.copy().key()).isNotEqualTo(emptied));
         assertThat(node.read("k")).isEqualTo(large);
     }
 

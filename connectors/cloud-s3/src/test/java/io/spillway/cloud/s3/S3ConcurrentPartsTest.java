@@ -12,7 +12,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
@@ -64,7 +63,11 @@ class S3ConcurrentPartsTest {
         HttpServer server = serve(exchange -> {
             if (exchange.getRequestMethod().equals("POST") && exchange.getRequestURI().getQuery().contains("uploadId")
                     && completions.incrementAndGet() == 1) {
-                LockSupport.parkNanos(silence.plusSeconds(1).toNanos());
+                try {
+                    Thread.sleep(silence.plusSeconds(1));
+                } catch (InterruptedException e) {
+                    throw new IOException(e);
+                }
             }
             answer(exchange);
         });
