@@ -604,4 +604,25 @@ class PairOfTargetsTest extends EngineScenario {
         assertThat(keys(node.cloud(), ".pack")).hasSameSizeAs(keys(node.deep(), ".pack"));
         everythingReads();
     }
+
+    @Test
+    void aLargeObjectIsMovedAgainIfOneCopyHasLostItsBytes() throws Exception {
+        put.put("k", bytes(4, 32 << 20));
+        node.put("k", put.get("k"));
+        run(1, "[deep, cold]");
+        assertThat(node.settle(now())).isTrue();
+        String emptied = ((Location.Both) location()).copy().key();
+        node.deepFaults().onOpen((store, ref, range) -> {
+            if (emptied.endsWith(ref.key().value())) {
+                throw new CloudException.Corrupt("it has fewer bytes than announced");
+            }
+            return store.open(ref, range);
+        });
+
+        settle();
+
+        assertThat(location()).isInstanceOfSatisfying(Location.Remote.class,
+                remote -> assertThat(remote.copy().key()).isNotEqualTo(emptied));
+        everythingReads();
+    }
 }
