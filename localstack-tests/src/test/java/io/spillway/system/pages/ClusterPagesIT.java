@@ -29,7 +29,7 @@ class ClusterPagesIT {
     private Console console;
     private Page page;
     @AutoClose("stop")
-    private final GreenMail mail = new GreenMail(ServerSetup.SMTP.dynamicPort());
+    private final GreenMail mail = new GreenMail(SettingsPagesIT.onFreePort(ServerSetup.SMTP));
 
     @BeforeEach
     void open() throws Exception {

@@ -29,7 +29,14 @@ class SettingsPagesIT {
     private Page page;
     @AutoClose("stop")
     private final GreenMail mail = new GreenMail(
-            new ServerSetup[]{ServerSetup.SMTP.dynamicPort(), ServerSetup.SMTPS.dynamicPort()});
+            new ServerSetup[]{onFreePort(ServerSetup.SMTP), onFreePort(ServerSetup.SMTPS)});
+
+    static ServerSetup onFreePort(ServerSetup protocol) {
+        ServerSetup setup = protocol.dynamicPort();
+        // The default of two seconds is too short for TLS on a busy machine.
+        setup.setServerStartupTimeout(120_000);
+        return setup;
+    }
 
     @BeforeEach
     void open() throws Exception {
