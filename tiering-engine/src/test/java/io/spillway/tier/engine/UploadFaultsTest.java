@@ -63,6 +63,7 @@ class UploadFaultsTest extends EngineScenario {
 
         tier();
 
+        assertThat(((Location.Both) location()).copy().key()).endsWith("-2.pack");
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(location()).isInstanceOf(Location.Remote.class);
         assertThat(node.read("k")).isEqualTo(large);

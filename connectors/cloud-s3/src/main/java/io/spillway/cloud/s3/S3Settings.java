@@ -60,11 +60,12 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
      * What bounds every call.
      *
      * @param connect until a connection stands
-     * @param silence the longest wait for the next bytes of an answer, or for the service to take those of a request
+     * @param silence the longest wait for the next bytes of an answer, or for the service to take those of a request;
+     *        {@link CompletionAwaitingClient} extends it for multipart completions
      * @param attempt one try of a call, until its answer begins; an upload is bounded by silence alone
      * @param call all tries of such a call
      * @param attempts at most, the first counted
-     * @param connections at most
+     * @param connections at most in one pool; multipart completions have a second pool
      */
     public record Limits(Duration connect, Duration silence, Duration attempt, Duration call, int attempts,
             int connections) {
