@@ -14,6 +14,7 @@ import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.LastByte;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
@@ -67,27 +68,13 @@ public final class Proofs {
         return again(target, target.store()::stat, remote, first, now);
     }
 
-    /**
-     * Reads the last byte of each copy of a large object. A service may lose the bytes when a multipart upload is completed twice, and
-     * still report their length and checksum.
-     */
+    /** Applies {@link LastByte} to each copy of an object. */
     public static void requireLastByte(Target target, ExactRef object, long length) throws CloudException {
-        if (length < CloudStore.MULTIPART_THRESHOLD) {
-            return;
-        }
         // A pair's reader would hide one bad copy, and its members do not know the pair's version.
         CloudRef ref = target.members().size() == 1 ? object.ref() : CloudRef.newest(object.key());
         for (Target member : target.members()) {
-            if (ObjectStat.isArchive(member.storageClass())) {
-                continue;
-            }
-            try (CloudContent end = member.store().open(ref, ReadRange.of(length - 1, 1))) {
-                if (!end.fill(ByteBuffer.allocate(1))) {
-                    throw new CloudException.Corrupt("object " + object.key() + " in target " + member.name()
-                            + " is shorter than the target reports");
-                }
-            } catch (CloudException.Archived _) {
-                // Without a restore, the checksum is the only evidence.
+            if (!ObjectStat.isArchive(member.storageClass())) {
+                LastByte.require(member.store()::open, ref, length);
             }
         }
     }

@@ -606,18 +606,40 @@ class PairOfTargetsTest extends EngineScenario {
     }
 
     @Test
+    void anEvacuationReplacesACopyThatArrivedEmpty() throws Exception {
+        put.put("k", bytes(4, 32 << 20));
+        node.put("k", put.get("k"));
+        run(1, "[deep, cold]");
+        settle();
+        String emptied = ((Location.Remote) location()).copy().key();
+        node.farFaults().empty(emptied);
+        node.farFaults().onPut((store, key, source, condition, journal) -> {
+            var stored = store.put(key, source, condition, journal);
+            if (emptied.endsWith(key.value())) {
+                throw new CloudException.OutcomeUnknown("the completion got no answer");
+            }
+            return stored;
+        });
+        node.emptyInto("far");
+
+        assertThat(node.engine().evacuate()).isFalse();
+        assertThat(target()).contains(TestNode.PAIR);
+        node.clock().advance(Duration.ofMinutes(10));
+        assertThat(node.engine().evacuate()).isTrue();
+        node.workUntil(() -> target().equals(Optional.of(TestNode.OTHER_PAIR)));
+
+        assertThat(((Location.Remote) location()).copy().key()).isNotEqualTo(emptied);
+        everythingReads();
+    }
+
+    @Test
     void aLargeObjectIsMovedAgainIfOneCopyHasLostItsBytes() throws Exception {
         put.put("k", bytes(4, 32 << 20));
         node.put("k", put.get("k"));
         run(1, "[deep, cold]");
         assertThat(node.settle(now())).isTrue();
         String emptied = ((Location.Both) location()).copy().key();
-        node.deepFaults().onOpen((store, ref, range) -> {
-            if (emptied.endsWith(ref.key().value())) {
-                throw new CloudException.Corrupt("it has fewer bytes than announced");
-            }
-            return store.open(ref, range);
-        });
+        node.deepFaults().empty(emptied);
 
         settle();
 

@@ -52,12 +52,7 @@ class UploadFaultsTest extends EngineScenario {
         node.put("k", large);
         faults.onNextPut((store, key, source, condition, journal) -> {
             store.put(key, source, condition, journal);
-            faults.onOpen((reader, ref, range) -> {
-                if (ref.key().equals(key)) {
-                    throw new CloudException.Corrupt("it has fewer bytes than announced");
-                }
-                return reader.open(ref, range);
-            });
+            faults.empty(key.value());
             throw new CloudException.PreconditionFailed("there is one already");
         });
 
@@ -76,12 +71,7 @@ class UploadFaultsTest extends EngineScenario {
         node.put("k", large);
         tier();
         String emptied = ((Location.Both) location()).copy().key();
-        faults.onOpen((store, ref, range) -> {
-            if (emptied.endsWith(ref.key().value())) {
-                throw new CloudException.Corrupt("it has fewer bytes than announced");
-            }
-            return store.open(ref, range);
-        });
+        faults.empty(emptied);
 
         assertThat(node.settle(monthAhead())).isTrue();
 

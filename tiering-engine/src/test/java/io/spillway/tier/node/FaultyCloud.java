@@ -19,11 +19,15 @@ import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.CloudStore.TargetFinding;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
+import io.spillway.cloud.api.MeteredCloudStore.CloudOperation;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.TargetCapabilities;
 import io.spillway.cloud.api.TargetIdentity;
 import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
+import io.spillway.cloud.api.fault.Fault;
+import io.spillway.cloud.api.fault.FaultRule;
+import io.spillway.cloud.api.fault.FaultyCloudStore;
 import io.spillway.line.Line;
 
 /** A target before which a test puts faults; with none it is the target itself. */
@@ -106,6 +110,13 @@ public final class FaultyCloud implements CloudStore {
 
         public void onOpen(OpenFault fault) {
             open = fault;
+        }
+
+        /** The object keeps its length and checksum, and reads of it get headers but no body, as LocalStack answers them. */
+        public void empty(String key) {
+            FaultRule noBody = FaultRule.onEvery(CloudOperation.OPEN, new Fault.CutBody(0));
+            open = (s, ref, range) -> (key.endsWith(ref.key().value()) ? new FaultyCloudStore(s, noBody) : s).open(ref,
+                    range);
         }
 
         public void onStat(StatFault fault) {

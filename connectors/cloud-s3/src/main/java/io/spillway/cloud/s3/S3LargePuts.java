@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -27,6 +28,9 @@ import io.spillway.cloud.s3.S3Dialect.Deviation;
 import io.spillway.cloud.s3.S3Dialect.Verification;
 import io.spillway.line.Lane;
 import io.spillway.line.Parts;
+import software.amazon.awssdk.core.metrics.CoreMetric;
+import software.amazon.awssdk.metrics.MetricCollection;
+import software.amazon.awssdk.metrics.MetricPublisher;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
@@ -67,7 +71,7 @@ final class S3LargePuts {
         boolean resumed = earlier.isPresent() && listParts(earlier.get(), there);
         UploadId upload = resumed ? earlier.get() : beginRecorded(key, source, journal);
         try {
-            StoredObject stored = new Sending(upload, source, condition, there).send();
+            StoredObject stored = new Sending(upload, source, condition, there).send(resumed);
             journal.clear();
             return stored;
         } catch (CorruptSourceException | CloudException.PreconditionFailed e) {
@@ -163,6 +167,19 @@ final class S3LargePuts {
 
     private record SentPart(CompletedPart part, int crc32c, long length) {}
 
+    /** The SDK reports the retries of a successful call only as a metric, which it publishes before the call returns. */
+    private static final class Retries implements MetricPublisher {
+        private boolean any = true;
+
+        @Override
+        public void publish(MetricCollection call) {
+            any = !call.metricValues(CoreMetric.RETRY_COUNT).equals(List.of(0));
+        }
+
+        @Override
+        public void close() {}
+    }
+
     /** One attempt at an upload. */
     private final class Sending {
         private final UploadId upload;
@@ -178,7 +195,7 @@ final class S3LargePuts {
             this.there = there;
         }
 
-        private StoredObject send() throws CloudException, IOException {
+        private StoredObject send(boolean resumed) throws CloudException, IOException {
             long partBytes = partBytes(source);
             try (var sending = new Parts<>(bucket.line().uploads(), CloudException.class)) {
                 long at = 0;
@@ -201,7 +218,7 @@ final class S3LargePuts {
                 crcOfCrcs.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.crc32c()).array(), 0, Integer.BYTES);
             }
             CorruptSourceException.requireCrc32c(upload.key(), source, HexFormat.of().toHexDigits(crcOfAll));
-            return complete(verification == Verification.CRC32C_OF_PARTS
+            return complete(resumed, verification == Verification.CRC32C_OF_PARTS
                     ? new Checksum(Checksum.Algorithm.CRC32C, new Checksum.Coverage.Parts(partBytes), crcOfCrcs.hex())
                     : Checksum.crc32c(source.crc32c()));
         }
@@ -289,12 +306,14 @@ final class S3LargePuts {
             }
         }
 
-        private StoredObject complete(Checksum sent) throws CloudException {
+        private StoredObject complete(boolean resumed, Checksum sent) throws CloudException {
+            Retries retries = new Retries();
             CompleteMultipartUploadRequest.Builder complete = CompleteMultipartUploadRequest.builder()
                     .bucket(bucket.name()).key(bucket.key(upload.key())).uploadId(upload.id())
                     .multipartUpload(list -> list.parts(parts.values().stream().map(SentPart::part).toList()))
                     .overrideConfiguration(
-                            request -> request.apiCallAttemptTimeout(COMPLETION).apiCallTimeout(COMPLETION));
+                            request -> request.apiCallAttemptTimeout(COMPLETION).apiCallTimeout(COMPLETION)
+                                    .addMetricPublisher(retries));
             if (verification == Verification.CRC32C) {
                 complete.checksumCRC32C(S3Bucket.base64(sent.bytes())).checksumType(ChecksumType.FULL_OBJECT)
                         .mpuObjectSize(source.length());
@@ -308,7 +327,8 @@ final class S3LargePuts {
             var answer = S3Exceptions.call(bucket.doing("completing", upload.key()), S3Exceptions.Effect.VISIBLE,
                     () -> bucket.client().completeMultipartUpload(complete.build()));
             // The answer to a completion does not say what the service keeps.
-            return reads.confirm(upload.key(), answer.versionId(), answer.eTag(), source.length(), sent);
+            return reads.confirm(upload.key(), answer.versionId(), answer.eTag(), source.length(), sent,
+                    resumed || retries.any);
         }
     }
 }

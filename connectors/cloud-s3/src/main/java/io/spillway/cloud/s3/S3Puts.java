@@ -115,7 +115,7 @@ final class S3Puts {
         }
         return readsBack
                 ? reads.confirm(key, answer.versionId(), answer.eTag(), source.length(),
-                        Checksum.crc32c(source.crc32c()))
+                        Checksum.crc32c(source.crc32c()), false)
                 : stored(key, source, answer);
     }
 

@@ -17,6 +17,7 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.Generation;
+import io.spillway.cloud.api.LastByte;
 import io.spillway.cloud.api.RunningChecksum;
 import io.spillway.cloud.api.StoredObject;
 import org.jspecify.annotations.Nullable;
@@ -127,8 +128,13 @@ final class S3Reads {
         }
     }
 
-    /** Asks for an object that was just written, and makes sure that it is what was sent. */
-    StoredObject confirm(CloudKey key, @Nullable String version, @Nullable String etag, long length, Checksum sent)
+    /**
+     * Asks for an object that was just written, and makes sure that it is what was sent.
+     *
+     * @param repeated whether its multipart upload may have been completed more than once
+     */
+    StoredObject confirm(CloudKey key, @Nullable String version, @Nullable String etag, long length, Checksum sent,
+            boolean repeated)
             throws CloudException {
         StoredObject stored;
         try {
@@ -138,6 +144,9 @@ final class S3Reads {
             ExactRef ref = new ExactRef(key, Generation.Exact.of(bucket.version(version), S3Bucket.unquoted(etag)));
             // Without versions, an earlier write of equal bytes had the same name.
             readBack.remove(ref);
+            if (repeated) {
+                LastByte.require(this::open, ref.ref(), length);
+            }
             stored = stat(ref.ref());
         } catch (CloudException.Corrupt e) {
             throw e;

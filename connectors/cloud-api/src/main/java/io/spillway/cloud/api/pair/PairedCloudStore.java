@@ -19,6 +19,7 @@ import io.spillway.cloud.api.CloudSource;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.ForwardingCloudReader;
 import io.spillway.cloud.api.Generation;
+import io.spillway.cloud.api.LastByte;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.StoredSource;
@@ -148,6 +149,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
             throws CloudException, IOException {
         try {
             StoredObject there = member.stat(CloudRef.newest(key));
+            LastByte.require(member::open, there.ref().ref(), there.length());
             Optional<Checksum> evidence = there.evidence();
             return there.length() == source.length() && evidence.isPresent()
                     && (evidence.get().equals(Checksum.crc32c(source.crc32c()))
@@ -459,6 +461,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         CloudStore member = members.get(index);
         try {
             StoredObject copy = PairedReader.copy(member::recorded, key, tag.length(), half.get());
+            LastByte.require(member::open, copy.ref().ref(), copy.length());
             Checksum wanted = Checksum.crc32c(crc32c);
             return !canRead(member, copy) || ChecksumCalculation
                     .like(wanted, opening.open(member, copy.ref().ref(), copy.length(), crc32c)).equals(wanted)

@@ -33,6 +33,7 @@ import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.TargetCapabilities.Versions;
 import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
+import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.cloud.api.contract.ContractTarget;
 import io.spillway.cloud.api.contract.PatternSource;
 import io.spillway.cloud.api.fault.Fault;
@@ -83,6 +84,34 @@ final class PairFaultTest {
                 .isEqualTo(source.bytes(offset, length));
         assertThat(breaking.calls(CloudOperation.OPEN)).isEqualTo(1);
         assertThat(whole.calls(CloudOperation.OPEN)).isEqualTo(1);
+    }
+
+    /** Answers reads with headers alone. */
+    private static FaultyCloudStore emptied(CloudStore store) {
+        return new FaultyCloudStore(store, FaultRule.onEvery(CloudOperation.OPEN, new Fault.CutBody(0)));
+    }
+
+    @Test
+    void aRepairRewritesAnEmptiedCopy() throws Exception {
+        var large = new PatternSource(CloudStore.MULTIPART_THRESHOLD, 1);
+        StoredObject stored = put(new PairedCloudStore(first, second), large);
+        FaultyCloudStore emptied = emptied(first);
+
+        assertThat(new PairedCloudStore(emptied, second).repair(stored.ref(), large.crc32c())).isTrue();
+        assertThat(emptied.calls(CloudOperation.PUT)).isEqualTo(1);
+    }
+
+    @Test
+    void aResumedPutDoesNotAdoptAnEmptiedCopy() throws Exception {
+        var large = new PatternSource(CloudStore.MULTIPART_THRESHOLD, 1);
+        put(first, large);
+        FaultyCloudStore emptied = emptied(first);
+        var journal = new InMemoryUploadJournal();
+        journal.record(new UploadId(KEY, PairedReader.UPLOAD));
+
+        new PairedCloudStore(emptied, second).put(KEY, large, PutCondition.ALWAYS, journal);
+
+        assertThat(emptied.calls(CloudOperation.PUT)).isEqualTo(1);
     }
 
     @Test
