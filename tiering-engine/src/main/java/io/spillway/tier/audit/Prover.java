@@ -98,11 +98,7 @@ final class Prover {
             return failed(held, e, now);
         }
         try {
-            return new Proof(switch (wanted) {
-                case DIGEST -> Grade.DIGEST;
-                case SAMPLE -> sample(container, object, ref);
-                case WHOLE -> whole(object, ref);
-            }, now, Optional.empty());
+            return new Proof(read(container, object, ref, wanted), now, Optional.empty());
         } catch (CloudException.Archived _) {
             // Damage that a read has found stays known, though no read can find it again.
             return held.proof().doubt().filter(former -> former.cause() == Cause.ALTERED).isPresent()
@@ -110,6 +106,21 @@ final class Prover {
                     : doubt(held, Cause.ARCHIVED, now);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             return failed(held, e, now);
+        }
+    }
+
+    private Grade read(ContainerRef container, RemoteObject object, CloudRef ref, Grade wanted)
+            throws CloudException, CutShortException {
+        try {
+            return switch (wanted) {
+                case DIGEST -> Grade.DIGEST;
+                case SAMPLE -> sample(container, object, ref);
+                case WHOLE -> whole(object, ref);
+            };
+        } catch (CloudException.Unavailable e) {
+            // Otherwise a truncated object would pass for an outage, and stop every audit.
+            Proofs.requireLastByte(target, target.exact(object), object.length());
+            throw e;
         }
     }
 

@@ -41,6 +41,8 @@ import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.proof.Proofs;
 import io.spillway.tier.target.Target;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries one intent through one target, from the state in which it is found. It is made for one drive and one thread.
@@ -51,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  * names, each write is a version of its own, and the attempt's mark tells which is ours.
  */
 final class Mover {
+    private static final Logger LOG = LoggerFactory.getLogger(Mover.class);
     /** The version that S3 gives to what replaces and is replaced, on a bucket whose versioning is suspended. */
     private static final String UNVERSIONED = "null";
 
@@ -129,6 +132,7 @@ final class Mover {
         if (number > context.settings().maxAttempts()) {
             throw drop(failed, "gave up after " + failed.attempt().number() + " uploads: " + why);
         }
+        LOG.warn("upload {} to target {} is repeated: {}", failed.attempt().remoteKey(), target.name(), why);
         // What could not stand there under its own name travels as a pack to the end.
         Target.Layout layout = isNative(failed) ? target.layout() : Target.Layout.PACKS;
         attempt(failed.nextAttempt(next(failed, layout, number)));

@@ -24,6 +24,7 @@ public record FormerCopies(RemoteObjects objects, Targets targets, InstantSource
         }
         try {
             Evidence _ = Proofs.again(target.get(), held.get().object(), held.get().first(), clock.instant());
+            Proofs.requireLastByte(target.get(), target.get().exact(held.get().object()), held.get().object().length());
             return true;
         } catch (CloudException _) {
             return false;

@@ -1,19 +1,15 @@
 package io.spillway.tier.proof;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Locale;
 
 import io.spillway.cloud.api.Checksum;
 import io.spillway.cloud.api.ChecksumCalculation;
 import io.spillway.cloud.api.CloudException;
-import io.spillway.cloud.api.CloudReader.CloudContent;
-import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudSource;
-import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.LastByte;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cluster.api.object.ObjectStat;

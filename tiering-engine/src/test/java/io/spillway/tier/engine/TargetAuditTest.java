@@ -525,6 +525,17 @@ class TargetAuditTest extends EngineScenario {
     }
 
     @Test
+    void anEmptiedObjectIsDamageAndNoOutage() throws Exception {
+        readsAgain = false;
+        node.put("k", bytes(4, 32 << 20));
+        release();
+        faults.empty(held().getFirst().object().key());
+
+        assertThat(audit().troubles()).extracting(Trouble::cause).containsExactly(Cause.ALTERED);
+        assertThat(lost()).hasSize(1);
+    }
+
+    @Test
     void withFewBytesASampleIsDecrypted() throws Exception {
         readsAgain = false;
         release();

@@ -28,9 +28,8 @@ import io.spillway.cloud.s3.S3Dialect.Deviation;
 import io.spillway.cloud.s3.S3Dialect.Verification;
 import io.spillway.line.Lane;
 import io.spillway.line.Parts;
-import software.amazon.awssdk.core.metrics.CoreMetric;
-import software.amazon.awssdk.metrics.MetricCollection;
-import software.amazon.awssdk.metrics.MetricPublisher;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkPlugin;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
@@ -53,6 +52,8 @@ final class S3LargePuts {
 
     /** A completion may take minutes, in which S3 sends white space. */
     private static final Duration COMPLETION = Duration.ofHours(1);
+    private static final SdkPlugin NO_RETRIES = client -> client
+            .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry()));
 
     private final S3Bucket bucket;
     private final Verification verification;
@@ -69,9 +70,13 @@ final class S3LargePuts {
         Map<Integer, Part> there = new HashMap<>();
         Optional<UploadId> earlier = journal.find().filter(upload -> upload.key().equals(key));
         boolean resumed = earlier.isPresent() && listParts(earlier.get(), there);
+        if (resumed && completesOnce(key) && there.values().stream().mapToLong(Part::size).sum() >= source.length()) {
+            throw new CloudException.Corrupt(bucket.doing("storing", key)
+                    + ": the service may still be completing the upload, and a second request could empty the object");
+        }
         UploadId upload = resumed ? earlier.get() : beginRecorded(key, source, journal);
         try {
-            StoredObject stored = new Sending(upload, source, condition, there).send(resumed);
+            StoredObject stored = new Sending(upload, source, condition, there).send();
             journal.clear();
             return stored;
         } catch (CorruptSourceException | CloudException.PreconditionFailed e) {
@@ -95,6 +100,15 @@ final class S3LargePuts {
             journal.clear();
             return put(key, source, condition, journal);
         }
+    }
+
+    private boolean isArchived(CloudKey key) {
+        return S3StorageClass.isArchive(bucket.settings().classOf(key));
+    }
+
+    /** No read can show what a repeated completion did to an archived object. Only AWS is trusted with one: its reference asks for retries. */
+    private boolean completesOnce(CloudKey key) {
+        return isArchived(key) && !bucket.target().isAws();
     }
 
     private UploadId beginRecorded(CloudKey key, CloudSource source, UploadJournal journal)
@@ -167,19 +181,6 @@ final class S3LargePuts {
 
     private record SentPart(CompletedPart part, int crc32c, long length) {}
 
-    /** The SDK reports the retries of a successful call only as a metric, which it publishes before the call returns. */
-    private static final class Retries implements MetricPublisher {
-        private boolean any = true;
-
-        @Override
-        public void publish(MetricCollection call) {
-            any = !call.metricValues(CoreMetric.RETRY_COUNT).equals(List.of(0));
-        }
-
-        @Override
-        public void close() {}
-    }
-
     /** One attempt at an upload. */
     private final class Sending {
         private final UploadId upload;
@@ -195,7 +196,7 @@ final class S3LargePuts {
             this.there = there;
         }
 
-        private StoredObject send(boolean resumed) throws CloudException, IOException {
+        private StoredObject send() throws CloudException, IOException {
             long partBytes = partBytes(source);
             try (var sending = new Parts<>(bucket.line().uploads(), CloudException.class)) {
                 long at = 0;
@@ -218,7 +219,7 @@ final class S3LargePuts {
                 crcOfCrcs.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.crc32c()).array(), 0, Integer.BYTES);
             }
             CorruptSourceException.requireCrc32c(upload.key(), source, HexFormat.of().toHexDigits(crcOfAll));
-            return complete(resumed, verification == Verification.CRC32C_OF_PARTS
+            return complete(verification == Verification.CRC32C_OF_PARTS
                     ? new Checksum(Checksum.Algorithm.CRC32C, new Checksum.Coverage.Parts(partBytes), crcOfCrcs.hex())
                     : Checksum.crc32c(source.crc32c()));
         }
@@ -306,14 +307,13 @@ final class S3LargePuts {
             }
         }
 
-        private StoredObject complete(boolean resumed, Checksum sent) throws CloudException {
-            Retries retries = new Retries();
+        private StoredObject complete(Checksum sent) throws CloudException {
             CompleteMultipartUploadRequest.Builder complete = CompleteMultipartUploadRequest.builder()
                     .bucket(bucket.name()).key(bucket.key(upload.key())).uploadId(upload.id())
                     .multipartUpload(list -> list.parts(parts.values().stream().map(SentPart::part).toList()))
                     .overrideConfiguration(
                             request -> request.apiCallAttemptTimeout(COMPLETION).apiCallTimeout(COMPLETION)
-                                    .addMetricPublisher(retries));
+                                    .plugins(completesOnce(upload.key()) ? List.of(NO_RETRIES) : List.of()));
             if (verification == Verification.CRC32C) {
                 complete.checksumCRC32C(S3Bucket.base64(sent.bytes())).checksumType(ChecksumType.FULL_OBJECT)
                         .mpuObjectSize(source.length());
@@ -328,7 +328,7 @@ final class S3LargePuts {
                     () -> bucket.client().completeMultipartUpload(complete.build()));
             // The answer to a completion does not say what the service keeps.
             return reads.confirm(upload.key(), answer.versionId(), answer.eTag(), source.length(), sent,
-                    resumed || retries.any);
+                    !isArchived(upload.key()));
         }
     }
 }

@@ -131,10 +131,10 @@ final class S3Reads {
     /**
      * Asks for an object that was just written, and makes sure that it is what was sent.
      *
-     * @param repeated whether its multipart upload may have been completed more than once
+     * @param lastByte whether to apply {@link LastByte} too
      */
     StoredObject confirm(CloudKey key, @Nullable String version, @Nullable String etag, long length, Checksum sent,
-            boolean repeated)
+            boolean lastByte)
             throws CloudException {
         StoredObject stored;
         try {
@@ -144,7 +144,7 @@ final class S3Reads {
             ExactRef ref = new ExactRef(key, Generation.Exact.of(bucket.version(version), S3Bucket.unquoted(etag)));
             // Without versions, an earlier write of equal bytes had the same name.
             readBack.remove(ref);
-            if (repeated) {
+            if (lastByte) {
                 LastByte.require(this::open, ref.ref(), length);
             }
             stored = stat(ref.ref());

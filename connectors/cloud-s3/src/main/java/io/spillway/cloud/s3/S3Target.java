@@ -39,6 +39,10 @@ public record S3Target(String bucket, String region, Optional<URI> endpoint, Str
         }
     }
 
+    boolean isAws() {
+        return endpoint.map(uri -> uri.getHost().matches("(?i).*\\.amazonaws\\.com(\\.cn)?")).orElse(true);
+    }
+
     public TargetIdentity identity() {
         return new TargetIdentity("s3", endpoint.map(URI::toString).orElse(""), bucket, prefix);
     }

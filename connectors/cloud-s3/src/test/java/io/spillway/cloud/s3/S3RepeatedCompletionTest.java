@@ -1,5 +1,6 @@
 package io.spillway.cloud.s3;
 
+import java.net.URI;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,8 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.cloud.s3.ScriptedServer.Answer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,10 +38,12 @@ class S3RepeatedCompletionTest {
     private final Answer head = Answer.of(200, Map.of("ETag", "\"tag\"", "x-amz-checksum-crc32c", crc,
             "x-amz-checksum-type", "FULL_OBJECT", "Content-Length", Integer.toString(LENGTH)), "");
     private final InMemoryUploadJournal journal = new InMemoryUploadJournal();
+    private String storageClass = "STANDARD";
 
     @Test
-    void aSingleCompletionCostsNoRead() throws Exception {
-        assertThat(put(OK, part, OK, head)).containsExactly("POST", "PUT", "POST", "HEAD");
+    void aProxyMayHaveRepeatedTheCompletion() {
+        assertThatThrownBy(() -> put(OK, part, OK, NO_BODY)).isInstanceOf(CloudException.Corrupt.class)
+                .hasMessageContaining("last byte");
     }
 
     @Test
@@ -71,8 +76,39 @@ class S3RepeatedCompletionTest {
 
     @Test
     void anArchivedObjectIsAcceptedByItsChecksum() throws Exception {
-        assertThat(put(OK, part, Answer.none(), OK, Answer.error(403, "InvalidObjectState"), head))
-                .endsWith("GET", "HEAD");
+        storageClass = "GLACIER";
+
+        assertThat(put(OK, part, OK, head)).containsExactly("POST", "PUT", "POST", "HEAD");
+    }
+
+    @Test
+    void anArchivedObjectIsNeverCompletedTwice() {
+        storageClass = "GLACIER";
+        Answer archived = Answer.error(403, "InvalidObjectState");
+        Answer allParts = Answer.of(200, Map.of(), """
+                <ListPartsResult><Part><PartNumber>1</PartNumber><ETag>part</ETag><Size>%d</Size>\
+                <ChecksumCRC32C>%s</ChecksumCRC32C></Part></ListPartsResult>""".formatted(LENGTH, crc));
+
+        assertThatThrownBy(() -> put(OK, part, Answer.error(504, "GatewayTimeout"), OK, archived, head))
+                .isInstanceOf(CloudException.OutcomeUnknown.class).hasMessageContaining("504");
+        assertThatThrownBy(() -> put(allParts, OK, archived, head)).isInstanceOf(CloudException.Corrupt.class)
+                .hasMessageContaining("may still be completing");
+    }
+
+    @Test
+    void anArchivedObjectThatLacksPartsIsResumed() throws Exception {
+        storageClass = "GLACIER";
+        journal.record(new UploadId(KEY, "id"));
+
+        assertThat(put(OK, part, OK, head)).containsExactly("GET", "PUT", "POST", "HEAD");
+    }
+
+    @ParameterizedTest
+    @CsvSource({",true", "https://bucket.vpce-1a.s3.us-east-1.vpce.amazonaws.com,true",
+            "https://s3.cn-north-1.amazonaws.com.cn,true",
+            "https://s3.amazonaws.com.example,false", "http://127.0.0.1:4566,false"})
+    void awsIsRecognisedByItsEndpoint(URI endpoint, boolean aws) {
+        assertThat(new S3Target("bucket", "us-east-1", Optional.ofNullable(endpoint), "").isAws()).isEqualTo(aws);
     }
 
     /** Returns the methods of the requests. */
@@ -80,7 +116,7 @@ class S3RepeatedCompletionTest {
         try (ScriptedServer server = new ScriptedServer(script);
                 CloudStore store = new S3CloudStore(
                         new S3Target("bucket", "eu-central-1", Optional.of(server.endpoint()), ""),
-                        new S3Settings("STANDARD", S3Settings.ConditionalWrites.SUPPORTED,
+                        new S3Settings(storageClass, S3Settings.ConditionalWrites.SUPPORTED,
                                 new S3Settings.Parts(LENGTH, LENGTH), S3Settings.Limits.DEFAULT),
                         () -> new S3CloudStore.S3Credentials("key", "secret", Optional.empty()))) {
             store.put(KEY, source, PutCondition.ALWAYS, journal);
