@@ -132,7 +132,7 @@ final class Mover {
         if (number > context.settings().maxAttempts()) {
             throw drop(failed, "gave up after " + failed.attempt().number() + " uploads: " + why);
         }
-        LOG.warn("upload {} to target {} is repeated: {}", failed.attempt().remoteKey(), target.name(), why);
+        LOG.warn("an upload to target {} is repeated: {}", target.name(), why);
         // What could not stand there under its own name travels as a pack to the end.
         Target.Layout layout = isNative(failed) ? target.layout() : Target.Layout.PACKS;
         attempt(failed.nextAttempt(next(failed, layout, number)));
