@@ -1,5 +1,6 @@
 //! Writes a month's usage to `chargeback/YYYY-MM.csv` in the bucket `BUCKET`, or as its response.
-//! On the first day of a month it reports the month before; the parameter `month` overrides that.
+//! On the first day of a month it reports the month before, unless an upload triggers it.
+//! The parameter `month` overrides that.
 
 use spillway::{Object, Output, Record, Result};
 use std::io::Write;
@@ -24,6 +25,7 @@ const COLUMNS: [&str; 12] = [
 fn chargeback(event: &Record) -> Result {
     let month = match event.get("param.month") {
         Some(month) => month.to_owned(),
+        None if event.text("event").starts_with("ObjectCreated") => event.text("time")[..7].to_owned(),
         None => month_of_yesterday(event.text("time"))?,
     };
     let mut csv = format!("month,{}\r\n", COLUMNS.join(","));

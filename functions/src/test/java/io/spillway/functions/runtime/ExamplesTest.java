@@ -105,4 +105,11 @@ class ExamplesTest {
         node.invoke(deploy("chargeback", "default", Map.of("BUCKET", "photos")), event("Schedule", "a"));
         assertThat(node.stat("chargeback/2026-12.csv").size()).isEqualTo(report.length());
     }
+
+    @Test
+    void anUploadOnTheFirstAsksForTheCurrentMonthsChargeback() throws Exception {
+        node.invoke(deploy("chargeback", "default", Map.of("BUCKET", "photos")), event("ObjectCreated:Put", "a"));
+
+        assertThat(node.stat("chargeback/2027-01.csv").size()).isPositive();
+    }
 }
