@@ -29,7 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(WithLocalStack.class)
 class HugeObjectIT extends TierScenario {
     private static final String KEY = "film.mov";
-    private static final int PART = 64 * MIB;
+    /** Several parts are in memory at once, in a heap that other test classes share. */
+    private static final int PART = 8 * MIB;
     private static final long LENGTH = (4L << 30) + PART + 1001;
     /** Each part is these bytes behind its own number. */
     private static final byte[] STRETCH = random(PART, 1);
@@ -118,7 +119,7 @@ class HugeObjectIT extends TierScenario {
         try (InputStream body = client.getObject(request -> request.bucket(BUCKET).key(KEY))) {
             for (long offset = 0; offset < LENGTH; offset += PART) {
                 byte[] expected = part(offset);
-                // Not by AssertJ, which would print 64 MiB.
+                // Not by AssertJ, which would print the whole part.
                 assertThat(Arrays.equals(body.readNBytes(expected.length), expected))
                         .as("the bytes from %d on", offset).isTrue();
             }
