@@ -38,9 +38,9 @@ class DataFormatTest {
                     .collect(Collectors.toCollection(TreeSet::new));
             assertThat(versions)
                     .as("when one of these changes, add a FormatLevel too; it is now " + NodeIdentity.FORMAT)
-                    .containsExactly("container 23", "directory.db 12", "group.db 4");
+                    .containsExactly("container 23", "directory.db 13", "group.db 4");
         }
-        assertThat(NodeIdentity.FORMAT).isEqualTo(25);
+        assertThat(NodeIdentity.FORMAT).isEqualTo(26);
     }
 
     private static int version(Path file) {

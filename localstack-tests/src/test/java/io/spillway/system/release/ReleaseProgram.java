@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +23,8 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.PackagedAppliance;
+import io.spillway.system.appliance.Poll;
+import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
 import io.spillway.system.identity.IdentityScripts;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -42,6 +47,10 @@ final class ReleaseProgram {
     static final String TENANT = "tenant";
     /** A second namespace, and its bucket. */
     static final String LAB = "lab";
+    /** A bucket with copies in the target {@link #PLAIN} and a history, in which one key was rolled back. */
+    static final String PROTECTED = "protected";
+    /** The file that holds the moment between the two writes of that key. */
+    static final String MOMENT = "moment";
     static final String OPEN_UPLOAD = "open-upload";
     /** Targets are named through it, so that a fixture holds no path of the machine that made it, and opens anywhere. */
     static final String HERE = "/proc/self/cwd/";
@@ -144,6 +153,9 @@ final class ReleaseProgram {
             useLevel24(appliance, s3);
         }
         tier(s3);
+        if (release.format >= 25) {
+            useLevel25(s3);
+        }
         report();
     }
 
@@ -219,6 +231,42 @@ final class ReleaseProgram {
                 "alert list")) {
             command(words, "data");
         }
+    }
+
+    private void useLevel25(S3Client s3) throws Exception {
+        command("target prices set", "data", PLAIN, "--storage", "0.0125");
+        command("object link create", "data", LOCAL + "/chunked");
+        s3.createBucket(request -> request.bucket(PROTECTED));
+        Files.writeString(folder.resolve("safe.yaml"), """
+                apiVersion: spillway/v1
+                policy: safe
+                applies: { account: default, containers: [%s] }
+                protect: { target: %s, every: 10s, history: 10y }
+                """.formatted(PROTECTED, PLAIN));
+        execute("policy apply", "safe.yaml", "--yes", "--data", "data");
+        awaitProtection("a history", status -> status.path("history").hasNonNull("since"));
+        put(s3, PROTECTED, "inline", 100);
+        put(s3, PROTECTED, "rolled-back", 20_000);
+        put(s3, PROTECTED, "overwritten", 20_000);
+        String moment = Instant.now().toString();
+        Files.writeString(folder.resolve(MOMENT), moment);
+        command("target prices entered", "data");
+        put(s3, PROTECTED, "rolled-back", 21_000);
+        put(s3, PROTECTED, "overwritten", 21_000);
+        command("bucket rollback", "data", PROTECTED, "--key", "rolled-back", "--to", moment, "--yes", "--wait");
+        Instant written = Instant.now();
+        awaitProtection("a recovery point", status -> status.hasNonNull("recoveryPoint")
+                && Instant.parse(status.get("recoveryPoint").asText()).isAfter(written));
+        command("bucket protection", "data", PROTECTED);
+        objects.addAll(StoredObjects.of(s3, PROTECTED));
+    }
+
+    /** The transcript leaves these requests out, because their fields depend on timing. */
+    private void awaitProtection(String what, Predicate<JsonNode> condition) throws IOException {
+        assertThat(Poll.until(Duration.ofMinutes(5), () -> Optional.of(new ObjectMapper().readTree(
+                CommandProcess.within("bucket", "protection", PROTECTED, "--json", "--data", folder.resolve("data"))
+                        .out()))
+                .filter(condition), () -> true)).as(what).isPresent();
     }
 
     private void tier(S3Client s3) throws Exception {

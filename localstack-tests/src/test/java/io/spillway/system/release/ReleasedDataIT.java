@@ -67,6 +67,26 @@ class ReleasedDataIT {
                 assertThat(StoredObjects.of(lab, ReleaseProgram.LAB)).isEqualTo(recorded(release, ReleaseProgram.LAB));
             }
         }
+        if (release.format >= 25) {
+            assertLevel25State(release, appliance, "data");
+            assertThat(ask("data", "job", "list", "--kind", "rollback").toString()).contains(ReleaseProgram.PROTECTED);
+        }
+    }
+
+    /** The state that backups of level 25 hold too. */
+    private void assertLevel25State(Release release, ApplianceProcess appliance, String data) throws IOException {
+        assertThat(ask(data, "target", "prices", "entered").toString()).contains("0.0125");
+        try (S3Client s3 = client(appliance, "data")) {
+            assertThat(StoredObjects.of(s3, ReleaseProgram.PROTECTED))
+                    .isEqualTo(recorded(release, ReleaseProgram.PROTECTED));
+        }
+    }
+
+    private void assertHistoryRollsBack(S3Client s3, String data) throws IOException {
+        ask(data, "bucket", "rollback", ReleaseProgram.PROTECTED, "--to",
+                Files.readString(folder.resolve(ReleaseProgram.MOMENT)), "--yes", "--wait");
+        assertThat(s3.getObjectAsBytes(request -> request.bucket(ReleaseProgram.PROTECTED).key("overwritten"))
+                .asByteArray()).isEqualTo(ReleaseProgram.bytes(20_000, "overwritten".hashCode()));
     }
 
     /** The state that backups of level 24 hold too. */
@@ -114,6 +134,9 @@ class ReleasedDataIT {
             assertAllObjects(release, appliance);
             assertThat(ask("data", "upgrade", "status").get("state").asText()).isEqualTo("FINISHED");
             completeTheOpenUpload(s3);
+            if (release.format >= 25) {
+                assertHistoryRollsBack(s3, "data");
+            }
             for (String target : ReleaseProgram.targets(release)) {
                 ask("data", "target", "audit", target);
                 ask("data", "recall", target + "/sliced", "--wait");
@@ -161,6 +184,10 @@ class ReleasedDataIT {
                     recorded(release, target).stream().filter(line -> !line.contains("/recalled ")).toList());
             if (release.format >= 24) {
                 assertLevel24State(appliance, "restored");
+            }
+            if (release.format >= 25) {
+                assertLevel25State(release, appliance, "restored");
+                assertHistoryRollsBack(s3, "restored");
             }
         }
     }

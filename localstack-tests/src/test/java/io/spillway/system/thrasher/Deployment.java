@@ -105,9 +105,8 @@ final class Deployment {
         if (has(Feature.S3_TARGET) || has(Feature.WIDE_AREA)) {
             return s3Target(name);
         }
-        // No release so far knows Azure.
-        if (has(Feature.AZURE_TARGET) && !has(Feature.PREVIOUS_RELEASE)
-                && build.equals(PackagedAppliance.lib().toAbsolutePath())) {
+        // The build that thrasher.build names may predate Azure targets.
+        if (has(Feature.AZURE_TARGET) && build.equals(PackagedAppliance.lib().toAbsolutePath())) {
             Azurite azurite = own(Azurite.start());
             return new Target(Site.DEFAULT, name,
                     List.copyOf(azurite.place("site/", folder.resolve("target-credentials"))), () -> azurite.names(""));
@@ -186,9 +185,9 @@ final class Deployment {
         applyPolicy(site, tenant, name, buckets, action, "");
     }
 
-    /** Whether the tenants' policies protect their buckets. Earlier releases cannot. */
+    /** Whether the tenants' policies protect their buckets. The build that thrasher.build names may predate that. */
     boolean protects() {
-        return has(Feature.PROTECTION) && !has(Feature.PREVIOUS_RELEASE) && build.equals(PackagedAppliance.lib());
+        return has(Feature.PROTECTION) && build.equals(PackagedAppliance.lib());
     }
 
     private void applyPolicy(Site site, Tenant tenant, String name, String buckets, String action, String more)

@@ -11,12 +11,14 @@ public enum FormatLevel {
     /** Imports, settings documents of buckets, the index of file times, the reverse directory, and erasure coding. */
     V24(24),
     /** Fenced state writes, admin keys in the directory, settings at the second site, and inline objects in backups. */
-    V25(25);
+    V25(25),
+    /** Stores nothing that level 25 does not. */
+    V26(26);
 
     /** Of data and peers that name no level. */
     public static final FormatLevel BASE = V23;
     /** The highest that this release reads and writes; new installations start at it. */
-    public static final FormatLevel NEWEST = V25;
+    public static final FormatLevel NEWEST = V26;
 
     private final int number;
 

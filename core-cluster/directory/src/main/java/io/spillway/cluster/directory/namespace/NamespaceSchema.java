@@ -76,7 +76,8 @@ final class NamespaceSchema {
                       PRIMARY KEY (name, number)) STRICT""",
             OperationTable.SCHEMA),
             List.of(new FileFormat.Migration(FormatLevel.V24, List.of(AccountTotals.MIGRATION)),
-                    new FileFormat.Migration(FormatLevel.V25, List.of("ALTER TABLE usage ADD counted_after INTEGER"))));
+                    new FileFormat.Migration(FormatLevel.V25, List.of("ALTER TABLE usage ADD counted_after INTEGER")),
+                    new FileFormat.Migration(FormatLevel.V26, List.of())));
 
     private NamespaceSchema() {}
 }
