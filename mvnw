@@ -156,6 +156,10 @@ MAVEN_HOME="${MAVEN_USER_HOME}/wrapper/dists/${distributionUrlNameMain-}/$(hash_
 
 exec_maven() {
   unset MVNW_VERBOSE MVNW_USERNAME MVNW_PASSWORD MVNW_REPOURL || :
+  # Ours: Maven counts the tests of each module only, so a run of "verify" ends with the total.
+  case " $* " in
+  *" verify "*) ! command -v python3 >/dev/null || exec python3 "$scriptDir/.ci/total" "$MAVEN_HOME/bin/$MVN_CMD" "$@" ;;
+  esac
   exec "$MAVEN_HOME/bin/$MVN_CMD" "$@" || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
 }
 

@@ -111,8 +111,12 @@
     <tests.wait>false</tests.wait>
     <!-- Tests provoke errors, and what is logged of them goes to target/*-reports/CLASS-output.txt. -->
     <tests.quiet>true</tests.quiet>
-    <tests.reports>failsafe-reports</tests.reports>
-    <!-- The long fault matrices: named by the profile "faults", left out of a plain run. -->
+    <unit.test.reports>surefire-reports</unit.test.reports>
+    <system.test.reports>failsafe-reports</system.test.reports>
+    <!-- The tests of "verify". .ci/long runs the other ones; docs/testing.md describes the stages. -->
+    <unit.test.groups>!slow</unit.test.groups>
+    <system.test.groups>journey</system.test.groups>
+    <!-- The tests of .ci/qualify. Each tag has a profile of its name. -->
     <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs,sso</excluded.test.groups>
     <faults>false</faults>
     <javac.on-warning>-Werror</javac.on-warning>
@@ -306,15 +310,9 @@
             <proc>none</proc>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
             <compilerArgs>
               <arg>-Xlint:${lint}</arg>
               <arg>${javac.on-warning}</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -329,6 +327,8 @@
           <version>3.5.4</version>
           <configuration>
             <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders} ${tests.watchdog}</argLine>
+            <reportsDirectory>${project.build.directory}/${unit.test.reports}</reportsDirectory>
+            <groups>${unit.test.groups}</groups>
             <excludedGroups>${excluded.test.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>${tests.quiet}</redirectTestOutputToFile>
@@ -351,9 +351,10 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <reportsDirectory>${project.build.directory}/${tests.reports}</reportsDirectory>
-            <summaryFile>${project.build.directory}/${tests.reports}/failsafe-summary.xml</summaryFile>
+            <reportsDirectory>${project.build.directory}/${system.test.reports}</reportsDirectory>
+            <summaryFile>${project.build.directory}/${system.test.reports}/failsafe-summary.xml</summaryFile>
             <argLine>${surefire.jvm} ${jvm.quiet} ${tests.folders} ${tests.watchdog}</argLine>
+            <groups>${system.test.groups}</groups>
             <excludedGroups>${excluded.test.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>${tests.quiet}</redirectTestOutputToFile>
@@ -364,97 +365,126 @@
             </execution>
           </executions>
         </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <eclipse>
+                <file>${maven.multiModuleProjectDirectory}/.mvn/eclipse-format.xml</file>
+              </eclipse>
+              <importOrder><order>java|javax,,\#</order></importOrder>
+              <toggleOffOn/>
+              <trimTrailingWhitespace/>
+              <endWithNewline/>
+            </java>
+          </configuration>
+        </plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <id>enforce</id>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion><version>[3.9,)</version></requireMavenVersion>
-                <requireJavaVersion><version>[25,)</version><message>Maven has to run on a JDK 25; ./mvnw finds one by itself.</message></requireJavaVersion>
-                <banDuplicatePomDependencyVersions/>
-                <requirePluginVersions><unCheckedPluginList>org.apache.maven.plugins:maven-deploy-plugin,org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList></requirePluginVersions>
-                <bannedDependencies>
-                  <searchTransitive>true</searchTransitive>
-                  <excludes>
-                    <exclude>commons-logging:commons-logging</exclude>
-                    <exclude>log4j:log4j</exclude>
-                    <exclude>junit:junit:*:*:compile</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <java>
-            <eclipse>
-              <file>${maven.multiModuleProjectDirectory}/.mvn/eclipse-format.xml</file>
-            </eclipse>
-            <importOrder><order>java|javax,,\#</order></importOrder>
-            <toggleOffOn/>
-            <trimTrailingWhitespace/>
-            <endWithNewline/>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <goals><goal>check</goal></goals>
-            <phase>process-sources</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
-        <executions>
-          <execution>
-            <id>analyze</id>
-            <goals><goal>analyze-only</goal></goals>
-            <configuration>
-              <failOnWarning>true</failOnWarning>
-              <ignoreNonCompile>true</ignoreNonCompile>
-              <ignoredUsedUndeclaredDependencies>
-                <!-- It carries a copy of JSpecify's annotations and comes with the cluster; we use JSpecify's own. -->
-                <dependency>org.apache.ratis:ratis-thirdparty-misc</dependency>
-              </ignoredUsedUndeclaredDependencies>
-              <ignoredUnusedDeclaredDependencies>
-                <!-- On every module by the parent; a module without tests or nullable types does not use them. -->
-                <dependency>org.jspecify:jspecify</dependency>
-                <dependency>org.junit.jupiter:*</dependency>
-                <dependency>org.assertj:assertj-core</dependency>
-              </ignoredUnusedDeclaredDependencies>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- Error Prone and NullAway. The launcher's own build turns them off with -Dquick. -->
+      <!-- Error Prone, NullAway, the formatter, the rules for dependencies, and the linters of scripts. CI uses it. -->
       <id>checks</id>
-      <activation><property><name>!quick</name></property></activation>
       <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <!-- Without the compiler's records, the checks also read the sources that a plain build has compiled. -->
+              <execution>
+                <id>compile-again</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets><fileset><directory>${project.build.directory}/maven-status</directory></fileset></filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <id>enforce</id>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion><version>[3.9,)</version></requireMavenVersion>
+                    <requireJavaVersion><version>[25,)</version><message>Maven has to run on a JDK 25; ./mvnw finds one by itself.</message></requireJavaVersion>
+                    <banDuplicatePomDependencyVersions/>
+                    <requirePluginVersions><unCheckedPluginList>org.apache.maven.plugins:maven-deploy-plugin,org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList></requirePluginVersions>
+                    <bannedDependencies>
+                      <searchTransitive>true</searchTransitive>
+                      <excludes>
+                        <exclude>commons-logging:commons-logging</exclude>
+                        <exclude>log4j:log4j</exclude>
+                        <exclude>junit:junit:*:*:compile</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals><goal>check</goal></goals>
+                <phase>process-sources</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>analyze</id>
+                <goals><goal>analyze-only</goal></goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <ignoreNonCompile>true</ignoreNonCompile>
+                  <ignoredUsedUndeclaredDependencies>
+                    <!-- It carries a copy of JSpecify's annotations and comes with the cluster; we use JSpecify's own. -->
+                    <dependency>org.apache.ratis:ratis-thirdparty-misc</dependency>
+                  </ignoredUsedUndeclaredDependencies>
+                  <ignoredUnusedDeclaredDependencies>
+                    <!-- On every module by the parent; a module without tests or nullable types does not use them. -->
+                    <dependency>org.jspecify:jspecify</dependency>
+                    <dependency>org.junit.jupiter:*</dependency>
+                    <dependency>org.assertj:assertj-core</dependency>
+                  </ignoredUnusedDeclaredDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                </compilerArgs>
+              </configuration>
               <executions>
                 <execution>
                   <id>default-compile</id>
@@ -471,7 +501,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Error Prone on the test classes of -Derror-prone.tests=A|B; .ci/run names the new ones. All would take two minutes of each build. -->
+      <!-- With the profile checks: Error Prone on the test classes of -Derror-prone.tests=A|B; .ci/run names the new ones. All would take two minutes of each build. -->
       <id>test-checks</id>
       <activation><property><name>error-prone.tests</name></property></activation>
       <build>
@@ -505,16 +535,6 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <executions><execution><id>enforce</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions><execution><id>default</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
           </plugin>
@@ -532,6 +552,8 @@
       <id>faults</id>
       <properties>
         <excluded.test.groups>packages,releases,s3-services,fuzz,programs,sso</excluded.test.groups>
+        <unit.test.groups/>
+        <system.test.groups/>
         <faults>true</faults>
         <tests.timeout>4h</tests.timeout>
       </properties>
@@ -540,6 +562,7 @@
       <!-- The packages, the image and the chart, and the tests that install them. -->
       <id>packages</id>
       <properties>
+        <system.test.groups>journey | packages</system.test.groups>
         <excluded.test.groups>faults,releases,s3-services,fuzz,programs,sso</excluded.test.groups>
       </properties>
     </profile>
@@ -547,6 +570,7 @@
       <!-- This build beside released ones, which are built from the repository's history. -->
       <id>releases</id>
       <properties>
+        <system.test.groups>journey | releases</system.test.groups>
         <excluded.test.groups>faults,packages,s3-services,sso,fuzz,programs</excluded.test.groups>
       </properties>
     </profile>
@@ -554,6 +578,7 @@
       <!-- Single sign-on with Debian's slapd and npm's oidc-provider. -->
       <id>sso</id>
       <properties>
+        <system.test.groups>journey | sso</system.test.groups>
         <excluded.test.groups>faults,packages,releases,s3-services,fuzz,programs</excluded.test.groups>
       </properties>
     </profile>
@@ -561,6 +586,7 @@
       <!-- The target contract on real MinIO, SeaweedFS and Garage servers, which micromamba installs from conda-forge. -->
       <id>s3-services</id>
       <properties>
+        <system.test.groups>journey | s3-services</system.test.groups>
         <excluded.test.groups>faults,packages,releases,fuzz,programs,sso</excluded.test.groups>
       </properties>
     </profile>
@@ -577,8 +603,21 @@
       <!-- Real programs as S3 clients, from Debian, conda-forge, PyPI and Maven Central. -->
       <id>programs</id>
       <properties>
+        <system.test.groups>journey | programs</system.test.groups>
         <excluded.test.groups>faults,packages,releases,s3-services,fuzz,sso</excluded.test.groups>
       </properties>
+    </profile>
+    <profile>
+      <!-- A test that -Dtest names runs although it is slow. -->
+      <id>named-unit-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><unit.test.groups/></properties>
+    </profile>
+    <profile>
+      <!-- A test that -Dit.test names runs although it is no journey. -->
+      <id>named-system-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><system.test.groups/></properties>
     </profile>
   </profiles>
 </project>

@@ -38,25 +38,6 @@
   <build>
     <plugins>
       <plugin>
-        <!-- For the scripts of all modules. No module waits for this one, so it runs beside them. -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>lint-scripts</id>
-            <phase>verify</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration><executable>${maven.multiModuleProjectDirectory}/.ci/lint</executable></configuration>
-          </execution>
-          <execution>
-            <id>test-qualify</id>
-            <phase>verify</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration><executable>${maven.multiModuleProjectDirectory}/.ci/qualify_test.py</executable></configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- bench/run.sh starts the generator from target/lib and the module's jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -74,4 +55,45 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>checks</id>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- For the scripts of all modules. No module waits for this one, so it runs beside them. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint-scripts</id>
+                <phase>verify</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration><executable>${maven.multiModuleProjectDirectory}/.ci/lint</executable></configuration>
+              </execution>
+              <execution>
+                <id>check-stages</id>
+                <phase>verify</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration><executable>${maven.multiModuleProjectDirectory}/.ci/stages</executable></configuration>
+              </execution>
+              <execution>
+                <id>test-stages</id>
+                <phase>verify</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration><executable>${maven.multiModuleProjectDirectory}/.ci/stages_test.py</executable></configuration>
+              </execution>
+              <execution>
+                <id>test-qualify</id>
+                <phase>verify</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration><executable>${maven.multiModuleProjectDirectory}/.ci/qualify_test.py</executable></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

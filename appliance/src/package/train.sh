@@ -4,10 +4,17 @@
 set -euo pipefail
 
 usage="usage: train.sh JAVA_HOME TREE WORK_FOLDER [SECONDS_OF_CLUSTER_LOAD]"
-java=${1:?$usage}/bin/java tree=${2:?$usage} work=${3:?$usage}
+java=${1:?$usage}/bin/java tree=${2:?$usage} parent=${3:?$usage}
+# Appliances may start, and another training may run, while this one writes. So the caches get their names only when complete.
+mkdir -p "$parent"
+work=$(mktemp -d "$parent/run.XXXXXX")
+trap 'jobs -p | xargs -r kill -9; rm -rf "$work"' EXIT
+
 # No machine code in the cache: it would crash a processor with fewer features.
-exec "$java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$tree/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
+"$java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$work/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching "-Dspillway.training.seconds=${4:-0}" \
     --add-exports=java.base/jdk.internal.module=ALL-UNNAMED \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$tree/lib/*" \
-    io.spillway.appliance.training.Training "$work" "$tree/commands.aot"
+    io.spillway.appliance.training.Training "$work/appliance" "$work/commands.aot" &
+wait $!
+find "$work" -maxdepth 1 -name '*.aot' -exec mv -f {} "$tree" ';'

@@ -7,7 +7,7 @@ import io.spillway.system.server.ServerOfTheRun;
 /** Gives tests the one Azurite of the run. Each takes a prefix of its own. */
 public final class WithAzurite extends ServerOfTheRun<Azurite> {
     public WithAzurite() {
-        super(Azurite.class);
+        super(Azurite.class, "azurite.sh");
     }
 
     @Override

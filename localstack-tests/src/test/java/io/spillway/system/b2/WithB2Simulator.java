@@ -13,7 +13,7 @@ public final class WithB2Simulator extends ServerOfTheRun<B2Simulator> {
     private static final int RECOMMENDED_PART_BYTES = 5_000_000;
 
     public WithB2Simulator() {
-        super(B2Simulator.class);
+        super(B2Simulator.class, B2Simulator.SCRIPT);
     }
 
     @Override

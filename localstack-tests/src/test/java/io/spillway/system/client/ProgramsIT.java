@@ -56,7 +56,7 @@ class ProgramsIT {
                 Path.of("programs", program + ".sh").toAbsolutePath().toString());
         Map<String, String> environment = script.environment();
         if (program.equals("chromium")) {
-            Chromium chromium = Chromium.find().orElseThrow();
+            Chromium chromium = Chromium.find();
             environment.putAll(chromium.environment());
             environment.put("CHROMIUM", chromium.program().toString());
         }

@@ -54,7 +54,7 @@ class SingleSignOnIT {
 
     /** The provider is another site than the dashboard, so the browser applies the SameSite rules of both cookies. */
     private static void revokeInABrowser(URI dashboard) throws Exception {
-        Chromium chromium = Chromium.find().orElseThrow();
+        Chromium chromium = Chromium.find();
         try (Playwright playwright = Playwright
                 .create(new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
             // The provider's page links to a web font, which must not be fetched.

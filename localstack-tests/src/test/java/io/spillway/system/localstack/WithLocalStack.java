@@ -7,7 +7,7 @@ import io.spillway.system.server.ServerOfTheRun;
 /** Gives tests the one LocalStack of the run. */
 public final class WithLocalStack extends ServerOfTheRun<LocalStack> {
     public WithLocalStack() {
-        super(LocalStack.class);
+        super(LocalStack.class, "localstack.sh");
     }
 
     @Override

@@ -10,6 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.spillway.system.server.NotInstalled;
+import org.junit.jupiter.api.Assumptions;
+
 /**
  * The browser of the tests: the one that is installed, else Debian's package with all that this machine lacks for it, unpacked
  * beside the other tools of our tests.
@@ -31,12 +34,12 @@ public record Chromium(Path program, Map<String, String> environment) {
             rm -rf archives root && mv new root
             """;
 
-    /** Empty where there is none and none can be had; then it says so. */
-    public static Optional<Chromium> find() throws IOException, InterruptedException {
+    /** Skips the test if there is no browser and none can be installed, as {@link NotInstalled} says. */
+    public static synchronized Chromium find() throws IOException, InterruptedException {
         Optional<Path> installed = Stream.of("/usr/bin/chromium", "/usr/bin/chromium-browser").map(Path::of)
                 .filter(Files::isExecutable).findFirst();
         if (installed.isPresent()) {
-            return Optional.of(new Chromium(installed.get(), System.getenv()));
+            return new Chromium(installed.get(), System.getenv());
         }
         Path root = TOOLS.resolve("root");
         Path program = root.resolve("usr/lib/chromium/chromium");
@@ -46,12 +49,10 @@ public record Chromium(Path program, Map<String, String> environment) {
                     .start();
             String said = new String(fetch.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (fetch.waitFor() != 0 || !Files.isExecutable(program)) {
-                System.out.println("PagesIT: no Chromium here, so the pages were NOT tried in a browser; install it."
-                        + " Debian's package could not be had: " + said);
-                return Optional.empty();
+                return Assumptions.abort(new NotInstalled("Chromium", said).skipReason());
             }
         }
-        return Optional.of(new Chromium(program, environment(root)));
+        return new Chromium(program, environment(root));
     }
 
     private static Map<String, String> environment(Path root) throws IOException {

@@ -20,6 +20,7 @@ import com.microsoft.playwright.PlaywrightException;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.server.NotInstalled;
 import org.junit.jupiter.api.Assumptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -57,16 +58,15 @@ final class Console implements AutoCloseable {
 
     /** Skips the test where Chromium cannot run. */
     static Console open() throws IOException, InterruptedException {
-        Chromium chromium = Chromium.find().orElseGet(() -> Assumptions.abort("no Chromium"));
+        Chromium chromium = Chromium.find();
         try {
             Playwright playwright = Playwright
                     .create(new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
             return new Console(playwright, playwright.chromium().launch(new BrowserType.LaunchOptions()
                     .setExecutablePath(chromium.program()).setEnv(chromium.environment())));
         } catch (PlaywrightException e) {
-            System.out.println(chromium.program() + " does not start, so the dashboard was NOT tested in a browser: "
-                    + e.getMessage());
-            return Assumptions.abort("Chromium does not start");
+            return Assumptions.abort(new NotInstalled("A working Chromium",
+                    e.getMessage() + "\n" + chromium.program() + " does not start").skipReason());
         }
     }
 

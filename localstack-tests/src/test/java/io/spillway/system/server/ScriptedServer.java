@@ -60,15 +60,18 @@ public final class ScriptedServer implements AutoCloseable {
         return server;
     }
 
-    /** Installs what a script's server needs, if that is not done, and answers the Python environment's folder. */
+    /**
+     * Installs what a script's server needs, if that is not done, and returns its folder.
+     *
+     * @throws NotInstalled if the installation fails
+     */
     public static Path environment(String script) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(script(script).toString(), "install")
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        String folder = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        Process process = new ProcessBuilder(script(script).toString(), "install").redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException(script + " install failed; its reason stands in the output of this run");
+            throw new NotInstalled("The server of " + script, output);
         }
-        return Path.of(folder);
+        return Path.of(output.lines().toList().getLast());
     }
 
     private static Path script(String name) throws IOException {
