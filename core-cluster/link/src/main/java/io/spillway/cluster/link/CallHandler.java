@@ -43,6 +43,8 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> end;
     private @Nullable IncomingCall current;
     private boolean startsWhenWhole;
+    /** Whether the connection is closing, so that further requests are discarded. */
+    private boolean isDiscarding;
 
     /**
      * Open connections that have not shown a certificate yet. When there are too many, the oldest one is closed, so nobody can keep a new
@@ -96,9 +98,13 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
+        isDiscarding |= message instanceof HttpRequest && current != null && current.isLast();
+        if (isDiscarding) {
+            ReferenceCountUtil.release(message);
+            return;
+        }
         if (message instanceof HttpRequest request) {
-            // Without a certificate, one request is allowed: that of a node that joins.
-            if (request.decoderResult().isFailure() || caller.isEmpty() && current != null || !isPathLegal(request)) {
+            if (request.decoderResult().isFailure() || !isPathLegal(request)) {
                 ReferenceCountUtil.release(message);
                 refuse(context);
                 return;
@@ -135,9 +141,13 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static void refuse(ChannelHandlerContext context) {
-        context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.BAD_REQUEST,
-                Unpooled.EMPTY_BUFFER)).addListener(_ -> context.close());
+    private void refuse(ChannelHandlerContext context) {
+        isDiscarding = true;
+        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.BAD_REQUEST,
+                Unpooled.EMPTY_BUFFER);
+        HttpUtil.setContentLength(response, 0);
+        HttpUtil.setKeepAlive(response, false);
+        context.writeAndFlush(response).addListener(_ -> Transport.linger(context.channel()));
     }
 
     /** Asks for more once all that a read has brought was taken, so that at most one is under way. */

@@ -27,12 +27,14 @@ import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
@@ -57,6 +59,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private volatile Duration timeout = CONNECT;
     private volatile @Nullable InboundBody body;
     private volatile @Nullable Throwable failure;
+    private volatile boolean staysOpen;
     private long idleSince;
     private boolean hasHeard;
     private boolean hasUploaded;
@@ -174,6 +177,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** The response that has already arrived, if any. */
+    Optional<Response> earlyResponse() {
+        return Objects.requireNonNullElse(responses.peek(), Optional.empty());
+    }
+
     /** Makes closing reset the connection. The kernel would otherwise deliver an abandoned request once a partition heals, minutes late. */
     private void discardUnsent() {
         channel.eventLoop().execute(() -> {
@@ -199,6 +207,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (message instanceof HttpResponse head) {
             InboundBody next = new InboundBody(channel, timeout);
             body = next;
+            staysOpen = keepsAlive(head);
             if (current != null) {
                 current.close();
             }
@@ -208,6 +217,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (current != null) {
             current.offer((HttpContent) message);
         }
+    }
+
+    /** A format 24 server may close after a refusal without saying so. Later ones always send the header. */
+    private static boolean keepsAlive(HttpResponse head) {
+        return head.status().codeClass() == HttpStatusClass.SUCCESS
+                ? HttpUtil.isKeepAlive(head)
+                : head.headers().contains(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE, true);
+    }
+
+    /** Whether the other node keeps the connection open after its last response. */
+    boolean staysOpen() {
+        return staysOpen;
     }
 
     /** Also reads while idle, to notice when the other node closes the connection. */

@@ -17,7 +17,9 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -39,6 +41,8 @@ final class IncomingCall implements NodeCall {
     private final QueryStringDecoder uri;
     private final Optional<NodeId> caller;
     private final InboundBody body;
+    /** Set before the response is written, so that the event loop knows it when the next request arrives. */
+    private volatile boolean isLast;
 
     // Used by the event loop only.
     private @Nullable Future<?> watch;
@@ -55,6 +59,8 @@ final class IncomingCall implements NodeCall {
         this.method = request.method().name();
         this.uri = new QueryStringDecoder(request.uri());
         this.caller = caller;
+        // Without a certificate, one request is allowed: that of a node that joins.
+        this.isLast = caller.isEmpty();
         this.isContinueAwaited = HttpUtil.is100ContinueExpected(request);
         this.body = new InboundBody(context.channel(), IDLE);
     }
@@ -85,6 +91,11 @@ final class IncomingCall implements NodeCall {
             stopWatching();
         }
         body.offer(content);
+    }
+
+    /** Whether the connection closes after this call, and so must not serve another. */
+    boolean isLast() {
+        return isLast;
     }
 
     /** Whether the event loop may read on. */
@@ -141,24 +152,31 @@ final class IncomingCall implements NodeCall {
 
     @Override
     public void answer(int status, byte[] bytes) {
-        isAnswered = true;
         var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status),
                 Unpooled.wrappedBuffer(bytes));
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
-        context.writeAndFlush(response);
+        context.writeAndFlush(beginAnswer(response));
     }
 
     @Override
     public OutboundBody answer() {
-        isAnswered = true;
         var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         HttpUtil.setTransferEncodingChunked(response, true);
-        context.write(response);
+        context.write(beginAnswer(response));
         streamed = new OutboundBody(context.channel());
         return streamed;
     }
 
-    /** Runs after the service. Closes the connection if the request or the response is incomplete. */
+    /** Decides whether the connection outlives this call, and says so in the response. */
+    private HttpResponse beginAnswer(HttpResponse response) {
+        isAnswered = true;
+        isLast = caller.isEmpty() || !body.isConsumed();
+        response.headers().set(HttpHeaderNames.CONNECTION,
+                isLast ? HttpHeaderValues.CLOSE : HttpHeaderValues.KEEP_ALIVE);
+        return response;
+    }
+
+    /** Runs after the service. Closes the connection if the response has announced that, or is incomplete. */
     void end() {
         if (!isAnswered) {
             answer(200, new byte[0]);
@@ -166,8 +184,8 @@ final class IncomingCall implements NodeCall {
         body.close();
         buffers.forEach(ByteBuf::release);
         buffers.clear();
-        if (!body.isConsumed() || streamed != null && !streamed.isEnded()) {
-            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> context.close());
+        if (isLast || (streamed != null && !streamed.isEnded())) {
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> Transport.linger(context.channel()));
         }
     }
 

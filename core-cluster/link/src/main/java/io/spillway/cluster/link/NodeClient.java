@@ -207,8 +207,14 @@ public final class NodeClient implements AutoCloseable {
             this.body = connection.uploadBody();
         }
 
+        /** @throws RefusedCall if the other node has refused the upload meanwhile */
         public void write(ByteBuffer bytes) throws IOException {
-            body.write(bytes);
+            try {
+                body.write(bytes);
+            } catch (IOException e) {
+                Optional<Response> early = connection.earlyResponse().filter(head -> head.status() / 100 != 2);
+                throw early.isPresent() ? refusal(early.get()) : e;
+            }
         }
 
         /** Ends the body with a line behind it, and waits for the answer. */
@@ -275,7 +281,7 @@ public final class NodeClient implements AutoCloseable {
 
     private void giveBack(Connection connection, InboundBody body) {
         synchronized (idle) {
-            if (body.isConsumed() && !closed && idle.size() < KEPT) {
+            if (body.isConsumed() && connection.staysOpen() && !closed && idle.size() < KEPT) {
                 connection.markIdle();
                 idle.addLast(connection);
                 return;

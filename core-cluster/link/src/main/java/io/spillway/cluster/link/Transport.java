@@ -1,5 +1,7 @@
 package io.spillway.cluster.link;
 
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 import io.netty.buffer.ByteBufAllocator;
@@ -15,6 +17,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -40,6 +43,8 @@ final class Transport {
     private static final int SMALLEST_READ = 8 << 10;
     /** A chunk's checksums and description travel in a trailer. */
     private static final int MAX_HEADERS = 16 << 10;
+    /** For a caller to finish sending and read its response. A node closes as soon as it has. */
+    private static final int LINGER_SECONDS = 30;
     private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, LOOPS, PAGE, CHUNK_ORDER,
             CACHED, 0, false);
 
@@ -84,6 +89,26 @@ final class Transport {
         handler.setHandshakeTimeoutMillis(0);
         channel.pipeline().addLast(handler);
         return handler;
+    }
+
+    /**
+     * Closes in stages (RFC 9112, section 9.6): ends the output, and reads until the peer closes. Closing with unread
+     * input would reset the connection, and the peer could lose the last response.
+     */
+    static void linger(Channel channel) {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls == null || !(channel instanceof DuplexChannel socket)) {
+            var _ = channel.close();
+            return;
+        }
+        var _ = tls.closeOutbound().addListener(_ -> {
+            var _ = socket.shutdownOutput();
+        });
+        Future<?> timeout = channel.eventLoop().schedule(() -> {
+            var _ = channel.close();
+        }, LINGER_SECONDS, TimeUnit.SECONDS);
+        var _ = channel.closeFuture().addListener(_ -> timeout.cancel(false));
+        channel.read();
     }
 
     static HttpDecoderConfig decoding() {

@@ -20,13 +20,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.spillway.cluster.api.FreePorts;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
@@ -34,8 +40,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class NodeLinkTest {
@@ -73,6 +82,10 @@ class NodeLinkTest {
             case "/who" -> call.answer(200, call.caller().map(NodeId::toString).orElse("nobody")
                     .getBytes(StandardCharsets.UTF_8));
             case "/no" -> throw new RefusedCall(RefusedCall.CONFLICT, "not now");
+            case "/full" -> {
+                int _ = call.body().read();
+                throw new RefusedCall(RefusedCall.CONFLICT, "the disk is full");
+            }
             case "/broken" -> {
                 OutputStream out = call.answer();
                 out.write(new byte[100_000]);
@@ -104,12 +117,138 @@ class NodeLinkTest {
 
     /** A node that has just started on a busy machine may need more than Netty's ten seconds. */
     @Test
-    void aSlowHandshakeIsAwaited() throws Exception {
-        try (Socket slow = jdkTls().getSocketFactory().createSocket(address.host(), address.port())) {
-            Thread.sleep(Duration.ofSeconds(11));
-            slow.getOutputStream().write("GET /who HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    void aSlowHandshakeIsAwaited() throws IOException {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.freezeTime();
+        SslHandler tls = Transport.secure(channel, Transport.tls(SslContextBuilder.forServer(first.keyManager())));
+        channel.pipeline().addLast(new CallHandler(NodeLinkTest::serve, Runnable::run, new CallHandler.Strangers()))
+                .fireChannelActive();
 
-            assertThat(slow.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+        channel.advanceTimeBy(59, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+
+        assertThat(tls.handshakeFuture().isDone()).isFalse();
+        assertThat(channel.isOpen()).isTrue();
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void aRefusalWithAnUnreadBodyDoesNotCutOffTheNextCall() throws IOException {
+        CompletableFuture<Thread> refusing = new CompletableFuture<>();
+        Semaphore nextCallBegan = new Semaphore(0);
+        NodeAddress at = freeAddress();
+        try (NodeServer _ = new NodeServer(at, first, call -> {
+            if (call.path().equals("/no")) {
+                refusing.complete(Thread.currentThread());
+                call.answer(RefusedCall.CONFLICT, new byte[0]);
+                nextCallBegan.acquireUninterruptibly();
+            } else {
+                // The refused call ends, and closes its connection, in the middle of this response.
+                try (OutputStream out = call.answer()) {
+                    out.write(1);
+                    nextCallBegan.release();
+                    refusing.join().join();
+                    out.write(2);
+                } catch (InterruptedException e) {
+                    throw new IOException(e);
+                }
+            }
+        }); NodeClient client = new NodeClient(at, FIRST, second)) {
+            assertThatThrownBy(() -> client.call("POST", "/no", new byte[10], PATIENCE))
+                    .isInstanceOf(RefusedCall.class);
+            assertThat(client.call("GET", "/next", new byte[0], PATIENCE)).containsExactly(1, 2);
+        }
+    }
+
+    /** A format 24 client ignores the header. It repeats its next call only if no part of a response has arrived. */
+    @Test
+    void aConnectionThatWillCloseSaysSoAndServesNoFurtherRequest() throws IOException {
+        assertThat(exchange(jdkTls(second.keyManager()),
+                "POST /no HTTP/1.1\r\nContent-Length: 1\r\n\r\nxGET /who HTTP/1.1\r\n\r\n"))
+                .containsOnlyOnce("HTTP/1.1").contains("connection: close").endsWith("not now");
+        assertThat(exchange(jdkTls(), "GET /who HTTP/1.1\r\n\r\nGET /who HTTP/1.1\r\n\r\n"))
+                .containsOnlyOnce("HTTP/1.1").contains("connection: close").endsWith("nobody");
+        assertThat(exchange(jdkTls(second.keyManager()), "GET /%zz HTTP/1.1\r\n\r\nGET /who HTTP/1.1\r\n\r\n"))
+                .containsOnlyOnce("HTTP/1.1").startsWith("HTTP/1.1 400").contains("connection: close");
+    }
+
+    private static String exchange(SSLContext tls, String requests) throws IOException {
+        try (Socket socket = tls.getSocketFactory().createSocket(address.host(), address.port())) {
+            return exchange(socket, requests);
+        }
+    }
+
+    private static String exchange(Socket socket, String requests) throws IOException {
+        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
+        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+    }
+
+    @Test
+    void theRestOfARefusedBodyDoesNotResetTheConnection() throws IOException {
+        try (Socket socket = jdkTls(second.keyManager()).getSocketFactory().createSocket(address.host(),
+                address.port())) {
+            assertThat(exchange(socket, "POST /no HTTP/1.1\r\nContent-Length: 1000000\r\n\r\n")).endsWith("not now");
+            assertThatCode(() -> socket.getOutputStream().write(new byte[1_000_000])).doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void anUploadThatIsRefusedMidwayFailsWithTheReason() throws IOException {
+        try (NodeClient client = new NodeClient(address, FIRST, second);
+                NodeClient.Upload upload = client.upload("/full", PATIENCE)) {
+            assertThatThrownBy(() -> {
+                while (true) {
+                    upload.write(ByteBuffer.allocate(10_000));
+                }
+            }).isInstanceOf(RefusedCall.class).hasMessage("the disk is full");
+        }
+    }
+
+    /** A format 24 server may close the connection after a refusal without saying so. */
+    @ParameterizedTest
+    @CsvSource({"200 OK, Connection: close, 2", "409 Conflict, Connection: close, 2", "409 Conflict, Format: 24, 2",
+            "200 OK, Format: 24, 1", "409 Conflict, Connection: keep-alive, 1"})
+    void onlyAConnectionThatStaysOpenIsReused(String status, String header, int connections) throws IOException {
+        byte[] response = ("HTTP/1.1 " + status + "\r\n" + header + "\r\nContent-Length: 0\r\n\r\n")
+                .getBytes(StandardCharsets.US_ASCII);
+        try (ServerSocket other = jdkTls(first.keyManager()).getServerSocketFactory().createServerSocket(0, 1,
+                InetAddress.getLoopbackAddress());
+                NodeClient client = new NodeClient(new NodeAddress("127.0.0.1", other.getLocalPort()), second)) {
+            Thread.ofPlatform().daemon().start(() -> answerEachRequest(other, response));
+            for (int i = 0; i < 2; i++) {
+                try {
+                    client.call("POST", "/any", new byte[]{'$'}, PATIENCE);
+                } catch (RefusedCall e) {
+                    assertThat(status).startsWith(Integer.toString(e.status()));
+                }
+            }
+            assertThat(client.handshakes()).isEqualTo(connections);
+        }
+    }
+
+    /** Each request ends with a dollar sign. */
+    private static void answerEachRequest(ServerSocket listener, byte[] response) {
+        while (!listener.isClosed()) {
+            try (Socket socket = listener.accept()) {
+                for (int next = 0; next >= 0; next = socket.getInputStream().read()) {
+                    if (next == '$') {
+                        socket.getOutputStream().write(response);
+                    }
+                }
+            } catch (IOException _) {
+                // The client has closed its connection, or the test has closed the listener.
+            }
+        }
+    }
+
+    @Test
+    void aRefusalOfACompleteRequestKeepsTheConnection() throws IOException {
+        try (NodeClient client = new NodeClient(address, FIRST, second)) {
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> client.call("GET", "/no", new byte[0], PATIENCE)).hasMessage("not now");
+            }
+            assertThat(client.handshakes()).isOne();
         }
     }
 
@@ -125,7 +264,7 @@ class NodeLinkTest {
                         : jdkTls().getSocketFactory()
                                 .createSocket(address.host(), address.port()));
             }
-            strangers.get(1).setSoTimeout(5_000);
+            strangers.get(1).setSoTimeout(30_000);
             assertThat(strangers.get(1).getInputStream().readAllBytes()).as("closed, after a TLS alert at most")
                     .hasSizeLessThan(32);
             try (NodeClient joining = NodeClient.unknown(address, first.fingerprint())) {
