@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -38,8 +39,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
      */
     private static final int MAX_WAITING = 1024;
     private static final int MAX_WAITING_REQUESTS = 256;
-    /** How long a client that is still sending may go on before it must have read the answer that ends it. */
+    /** How long a connection stays open after its last response, for the client to read it. */
     private static final long LINGER_SECONDS = 2;
+    /** How long the rest of a refused body is discarded. Many clients read only after they have sent it all. */
+    private static final long LINGER_FOR_BODY_SECONDS = 30;
 
     private final OpenConnections.Connection connection;
     private final HeadDeadline deadline;
@@ -218,7 +221,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (!keepAlive) {
-            linger(ctx);
+            linger(ctx, ended || closing.now() ? LINGER_SECONDS : LINGER_FOR_BODY_SECONDS);
         } else if (ended) {
             awaitRequest(ctx);
         } else {
@@ -229,10 +232,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Ends our side and goes on reading for a moment: closing at once with bytes unread would reset the connection, and
+     * Ends our side and goes on reading for a while: closing at once with bytes unread would reset the connection, and
      * the client might lose the answer that tells it why.
      */
-    private void linger(ChannelHandlerContext ctx) {
+    private void linger(ChannelHandlerContext ctx, long seconds) {
         state = State.LINGERING;
         SslHandler tls = ctx.pipeline().get(SslHandler.class);
         if (tls != null) {
@@ -241,10 +244,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         } else if (ctx.channel() instanceof DuplexChannel duplex) {
             var _ = duplex.shutdownOutput();
         }
-        var _ = ctx.executor().schedule(() -> {
-            var _ = ctx.close();
-        }, LINGER_SECONDS, TimeUnit.SECONDS);
+        closeAfter(ctx, seconds);
         readNext(ctx);
+    }
+
+    private static void closeAfter(ChannelHandlerContext ctx, long seconds) {
+        Future<?> timeout = ctx.executor().schedule(() -> {
+            var _ = ctx.close();
+        }, seconds, TimeUnit.SECONDS);
+        var _ = ctx.channel().closeFuture().addListener(_ -> timeout.cancel(false));
     }
 
     private void awaitRequest(ChannelHandlerContext ctx) {
@@ -261,6 +269,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     void closeIfIdle(ChannelHandlerContext ctx) {
         if (state == State.WAITING) {
             var _ = ctx.close();
+        } else if (state == State.LINGERING) {
+            closeAfter(ctx, LINGER_SECONDS);
         }
     }
 
