@@ -162,6 +162,8 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
                             .setTrailersFactory(BoundedHeaders.FACTORY)));
             channel.pipeline().addAfter(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC, "request-deadline",
                     new RequestDeadline(connection));
+            channel.pipeline().addAfter(ChannelPipelineCustomizer.HANDLER_HTTP_SERVER_CODEC, "lingering-close",
+                    new LingeringClose(rules.timeout()));
         }
     }
 

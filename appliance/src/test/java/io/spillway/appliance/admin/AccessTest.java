@@ -44,6 +44,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 /** Who gets in, how far, and what is written about it. */
 @Isolated // It changes the view that other tests share.
@@ -217,6 +218,23 @@ class AccessTest {
             assertThat(exchange(late, HALF_A_REQUEST)).isEqualTo("HTTP/1.1 401 Unauthorized");
             late.getOutputStream().write("  ".getBytes(StandardCharsets.US_ASCII));
             assertThat(statusOnOpenConnection(late)).isEqualTo("HTTP/1.1 200 OK");
+        }
+    }
+
+    /** Python's urllib asks for the connection to be closed, and sends its whole body before it reads. */
+    @Test
+    void theRestOfARefusedBodyDoesNotResetAConnectionThatCloses() throws IOException {
+        try (Socket socket = open(server)) {
+            socket.getOutputStream().write(("POST /v1/keys HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+                    + "Content-Length: 1000000\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+            assertThat(socket.getInputStream().readAllBytes()).asString(StandardCharsets.US_ASCII)
+                    .startsWith("HTTP/1.1 401").containsIgnoringCase("connection: close");
+
+            assertThatCode(() -> {
+                for (int i = 0; i < 1000; i++) {
+                    socket.getOutputStream().write(new byte[1000]);
+                }
+            }).doesNotThrowAnyException();
         }
     }
 
