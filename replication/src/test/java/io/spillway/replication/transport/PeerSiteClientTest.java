@@ -95,7 +95,9 @@ class PeerSiteClientTest {
         Future<Long> sent = answer("100", 4);
         assertThatThrownBy(() -> link.call(PATH, Duration.ofMillis(200), ByteBuffer.allocate(1)))
                 .isInstanceOf(IOException.class);
-        // The connection is closed too.
+        // If the timeout came before the client had connected, the server still waits for a connection.
+        new Socket(stranger.getInetAddress(), stranger.getLocalPort()).close();
+        // The client's connection is closed too.
         assertThat(sent.get()).isLessThanOrEqualTo(4);
     }
 }

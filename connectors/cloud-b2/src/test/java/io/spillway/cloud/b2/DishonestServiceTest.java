@@ -28,13 +28,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 final class DishonestServiceTest {
     private static final CloudKey KEY = new CloudKey("key");
     private static final long PART = 1000;
-    private static final B2Settings IMPATIENT = new B2Settings(1,
-            new B2Settings.Limits(Duration.ofSeconds(1), Duration.ofSeconds(1), 1, Duration.ZERO, 2));
+    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final B2Settings ONE_ATTEMPT = settings(LONG, 1);
+    /** Only for tests of this timeout. The calls before the silent one must fit into it, also if the JVM pauses. */
+    private static final B2Settings SHORT_READ_TIMEOUT = settings(Duration.ofSeconds(3), 1);
+
+    private static B2Settings settings(Duration silence, int attempts) {
+        return new B2Settings(1, new B2Settings.Limits(LONG, silence, attempts, Duration.ZERO, 2));
+    }
 
     @Test
     void aPartThatWasTakenInAsOtherBytesIsNotFinished() throws Exception {
         AtomicInteger finishes = new AtomicInteger();
-        try (FakeService service = new FakeService(PART); CloudStore store = service.store(IMPATIENT)) {
+        try (FakeService service = new FakeService(PART); CloudStore store = service.store(ONE_ATTEMPT)) {
             service.on("upload_part", FakeService.json("""
                     {"fileId": "f", "partNumber": 1, "contentLength": 1000,
                      "contentSha1": "0123456789012345678901234567890123456789", "uploadTimestamp": 1}
@@ -51,7 +57,7 @@ final class DishonestServiceTest {
 
     @Test
     void aFileThatWasTakenInAsOtherBytesIsNoPut() throws Exception {
-        try (FakeService service = new FakeService(PART); CloudStore store = service.store(IMPATIENT)) {
+        try (FakeService service = new FakeService(PART); CloudStore store = service.store(ONE_ATTEMPT)) {
             service.on("upload_file", FakeService
                     .json("""
                             {"fileId": "f", "fileName": "key", "contentLength": 10, "contentType": "c", "fileInfo": {},
@@ -67,7 +73,7 @@ final class DishonestServiceTest {
     @Test
     void anUploadThatTheServiceStopsReadingEnds() throws Exception {
         CountDownLatch over = new CountDownLatch(1);
-        try (FakeService service = new FakeService(64 << 20); CloudStore store = service.store(IMPATIENT)) {
+        try (FakeService service = new FakeService(64 << 20); CloudStore store = service.store(SHORT_READ_TIMEOUT)) {
             service.on("upload_file", exchange -> {
                 try {
                     over.await();
@@ -86,7 +92,7 @@ final class DishonestServiceTest {
     /** There are two connections; a third read would wait for one that was never given back. */
     @Test
     void anAnswerThatDoesNotTellItsLengthIsNoneAndKeepsNoConnection() throws Exception {
-        try (FakeService service = new FakeService(PART); CloudStore store = service.store(IMPATIENT)) {
+        try (FakeService service = new FakeService(PART); CloudStore store = service.store(ONE_ATTEMPT)) {
             service.on("key", exchange -> {
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().write(new byte[10]);
@@ -101,7 +107,7 @@ final class DishonestServiceTest {
     @Test
     void aReadIsBoundedByTheSilenceItIsGiven() throws Exception {
         CountDownLatch over = new CountDownLatch(1);
-        try (FakeService service = new FakeService(PART); CloudStore store = service.store(IMPATIENT)) {
+        try (FakeService service = new FakeService(PART); CloudStore store = service.store(SHORT_READ_TIMEOUT)) {
             service.on("key", exchange -> {
                 exchange.sendResponseHeaders(200, 20);
                 exchange.getResponseBody().write(new byte[10]);
@@ -128,7 +134,7 @@ final class DishonestServiceTest {
         String files = """
                 {"files": [%s, %s, %s], "nextFileName": null, "nextFileId": null}
                 """.formatted(file("key", "1"), file("key", "2"), file("later", "3"));
-        try (FakeService service = new FakeService(PART); CloudStore store = service.store(IMPATIENT)) {
+        try (FakeService service = new FakeService(PART); CloudStore store = service.store(ONE_ATTEMPT)) {
             service.on("b2_list_file_versions", exchange -> {
                 String asked = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
                 if (asked.contains("\"gone\"")) {
@@ -153,7 +159,7 @@ final class DishonestServiceTest {
 
     @Test
     void whatIsNoB2ServiceIsSaidToBeNone() throws Exception {
-        try (FakeService service = new FakeService(PART); CloudStore store = service.store(IMPATIENT)) {
+        try (FakeService service = new FakeService(PART); CloudStore store = service.store(ONE_ATTEMPT)) {
             service.on("b2_authorize_account", exchange -> exchange.sendResponseHeaders(404, -1));
             assertThatThrownBy(store::capabilities).isInstanceOf(CloudException.Refused.class)
                     .hasMessageContaining("is no B2 service").hasMessageContaining("--endpoint");
@@ -163,9 +169,7 @@ final class DishonestServiceTest {
     /** A key of another account must not come to write where the first one did. */
     @Test
     void aKeyOfAnotherAccountIsDenied() throws Exception {
-        B2Settings patient = new B2Settings(1,
-                new B2Settings.Limits(Duration.ofSeconds(1), Duration.ofSeconds(1), 4, Duration.ZERO, 2));
-        try (FakeService service = new FakeService(PART); CloudStore store = service.store(patient)) {
+        try (FakeService service = new FakeService(PART); CloudStore store = service.store(settings(LONG, 4))) {
             store.capabilities();
             service.on("b2_get_file_info", exchange -> {
                 exchange.getRequestBody().readAllBytes();

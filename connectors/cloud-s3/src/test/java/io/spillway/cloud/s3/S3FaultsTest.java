@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -60,8 +61,9 @@ final class S3FaultsTest {
     private static final Call OPEN = store -> store.open(CloudRef.newest(KEY), ReadRange.WHOLE).close();
 
     private static CloudStore store(URI endpoint, int attempts) {
-        S3Settings.Limits limits = new S3Settings.Limits(Duration.ofSeconds(2), Duration.ofSeconds(2),
-                Duration.ofSeconds(5), Duration.ofSeconds(15), attempts, 4);
+        // No test here is about a timeout.
+        Duration timeout = Duration.ofMinutes(2);
+        S3Settings.Limits limits = new S3Settings.Limits(timeout, timeout, timeout, timeout, attempts, 4);
         S3Settings settings = new S3Settings("STANDARD", S3Settings.ConditionalWrites.SUPPORTED,
                 new S3Settings.Parts(5L << 20, 5L << 20), limits);
         return new S3CloudStore(new S3Target("bucket", "eu-central-1", Optional.of(endpoint), "p/"), settings,
@@ -175,11 +177,10 @@ final class S3FaultsTest {
 
     @Test
     void whereNobodyListensNothingWasChanged() throws Exception {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
-        try (CloudStore store = store(URI.create("http://127.0.0.1:" + port), 1)) {
+        // Nobody listens at the port of a connected client, and no other test's server can get it meanwhile.
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket client = new Socket(server.getInetAddress(), server.getLocalPort());
+                CloudStore store = store(URI.create("http://127.0.0.1:" + client.getLocalPort()), 1)) {
             assertThat(catchThrowable(() -> PUT.make(store))).isInstanceOf(CloudException.Unavailable.class);
             assertThat(catchThrowable(() -> OPEN.make(store))).isInstanceOf(CloudException.Unavailable.class);
             assertThat(catchThrowable(store::inspect)).isInstanceOf(CloudException.Unavailable.class);

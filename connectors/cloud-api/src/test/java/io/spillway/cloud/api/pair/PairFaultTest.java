@@ -237,23 +237,17 @@ final class PairFaultTest {
     @Test
     void readsSettleOnTheTargetThatAnswersFaster() throws Exception {
         StoredObject stored = put(new PairedCloudStore(first, second), source);
+        var time = new AtomicLong();
         FaultyCloudStore slow = new FaultyCloudStore(first,
-                FaultRule.onEvery(CloudOperation.OPEN, new Fault.Slow(() -> sleep(20))));
-        FaultyCloudStore fast = new FaultyCloudStore(second);
-        PairedCloudStore pair = new PairedCloudStore(slow, fast);
+                FaultRule.onEvery(CloudOperation.OPEN, new Fault.Slow(() -> time.addAndGet(20_000_000))));
+        FaultyCloudStore fast = new FaultyCloudStore(second,
+                FaultRule.onEvery(CloudOperation.OPEN, new Fault.Slow(() -> time.addAndGet(1_000_000))));
+        var pair = new PairedReader(slow, fast, time::get, Duration.ofMinutes(2));
         for (int i = 0; i < 50; i++) {
             pair.open(stored.ref().ref(), ReadRange.WHOLE).close();
         }
         assertThat(slow.calls(CloudOperation.OPEN)).isLessThan(5);
         assertThat(fast.calls(CloudOperation.OPEN)).isGreaterThan(45);
-    }
-
-    private static void sleep(int millis) {
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Test
