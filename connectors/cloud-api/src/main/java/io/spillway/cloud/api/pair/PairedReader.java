@@ -198,14 +198,14 @@ public final class PairedReader implements CloudReader {
                     continue;
                 }
                 try {
-                    long begun = System.nanoTime();
+                    long begun = member.distance().time.getAsLong();
                     CallTimeout.Call<CloudContent, CloudException> open = () -> member.reader().open(way.asPut()
                             ? new CloudRef(key, half.get().generation())
                             : copy(member.reader()::recorded, key, tag.length(), half.get()).ref().ref(), range);
                     CloudContent content = !patient && hasOther(member)
                             ? TimeLimitedContent.open(member.distance().timeout, open, () -> silent(way))
                             : open.make();
-                    member.distance().answered(System.nanoTime() - begun);
+                    member.distance().answered(member.distance().time.getAsLong() - begun);
                     taken = way;
                     return content;
                 } catch (CloudException e) {
