@@ -21,6 +21,7 @@ public final class JointQuestion<T> {
     private static final Duration REPEAT_AFTER = Duration.ofMillis(10);
 
     private final Duration repeatAfter;
+    private final Duration maxWait;
 
     private final Supplier<CompletableFuture<T>> question;
     private CompletableFuture<T> sent = CompletableFuture.failedFuture(new IllegalStateException("nothing was asked"));
@@ -32,7 +33,13 @@ public final class JointQuestion<T> {
 
     /** @param repeatAfter when an open question is sent again; never if it is a second or more */
     public JointQuestion(Supplier<CompletableFuture<T>> question, Duration repeatAfter) {
+        this(question, repeatAfter, Duration.ofMillis(LONGEST_MILLIS));
+    }
+
+    /** @param maxWait how long a request waits for the response to the previous one */
+    JointQuestion(Supplier<CompletableFuture<T>> question, Duration repeatAfter, Duration maxWait) {
         this.repeatAfter = repeatAfter;
+        this.maxWait = maxWait;
         this.question = question;
     }
 
@@ -52,7 +59,7 @@ public final class JointQuestion<T> {
         } else {
             // The thread that brings an answer may be the one that applies entries, which must not wait for another answer.
             // The one before may never be answered, if the node that it went to has died.
-            var _ = before.copy().orTimeout(LONGEST_MILLIS, TimeUnit.MILLISECONDS)
+            var _ = before.copy().orTimeout(maxWait.toMillis(), TimeUnit.MILLISECONDS)
                     .whenCompleteAsync((_, _) -> send(answer), Thread::startVirtualThread);
         }
         return answer;

@@ -15,8 +15,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Timeout(300)
 class JointQuestionTest {
+    private static final Duration NEVER = Duration.ofHours(1);
+
     private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
-    private final JointQuestion<String> question = new JointQuestion<>(this::send, Duration.ofHours(1));
+    private final JointQuestion<String> question = new JointQuestion<>(this::send, NEVER, NEVER);
 
     private CompletableFuture<String> send() {
         Sent one = new Sent(new CompletableFuture<>(), Thread.currentThread());
@@ -46,8 +48,9 @@ class JointQuestionTest {
 
     @Test
     void aQuestionThatIsNeverAnsweredHoldsUpNoOtherForLong() throws Exception {
-        CompletableFuture<String> lost = question.ask();
-        CompletableFuture<String> second = question.ask();
+        var bounded = new JointQuestion<>(this::send, NEVER);
+        CompletableFuture<String> lost = bounded.ask();
+        CompletableFuture<String> second = bounded.ask();
 
         Sent _ = sent.take();
         sent.take().answer().complete("here");
