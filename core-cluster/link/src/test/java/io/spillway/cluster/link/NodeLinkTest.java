@@ -160,7 +160,7 @@ class NodeLinkTest {
         }
     }
 
-    /** A format 24 client ignores the header. It repeats its next call only if no part of a response has arrived. */
+    /** A format 25 client ignores the header. It repeats its next call only if no part of a response has arrived. */
     @Test
     void aConnectionThatWillCloseSaysSoAndServesNoFurtherRequest() throws IOException {
         assertThat(exchange(jdkTls(second.keyManager()),
@@ -205,7 +205,7 @@ class NodeLinkTest {
         }
     }
 
-    /** A format 24 server may close the connection after a refusal without saying so. */
+    /** A format 25 server may close the connection after a refusal without saying so. */
     @ParameterizedTest
     @CsvSource({"200 OK, Connection: close, 2", "409 Conflict, Connection: close, 2", "409 Conflict, Format: 24, 2",
             "200 OK, Format: 24, 1", "409 Conflict, Connection: keep-alive, 1"})
