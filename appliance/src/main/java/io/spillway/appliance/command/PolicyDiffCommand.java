@@ -66,7 +66,7 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
         Map<String, Line> after = byRule(both.next());
         Set<String> rules = new LinkedHashSet<>(before.keySet());
         rules.addAll(after.keySet());
-        TextTable table = new TextTable("RULE", "OBJECTS", "BYTES", "ONCE", "FIRST YEAR", "DOES");
+        TextTable table = new TextTable("RULE", "OBJECTS", "BYTES", "ONCE", "FIRST YEAR", "ACTION");
         for (String rule : rules) {
             add(table, rule, before.get(rule), after.get(rule));
         }

@@ -31,7 +31,7 @@ public record BillReport(BillAnswer bill) {
         text.append(summary()).append('\n');
         if (!bill.rules().isEmpty()) {
             TextTable rules = new TextTable("RULE", "OBJECTS", "BYTES", "REQUESTS", "HOURS", "ONCE", "FIRST YEAR",
-                    "STAYING", "PAYS", "DOES");
+                    "STAYING", "PAYS", "ACTION");
             lines().forEach(line -> rules.add(name(line), line.objects(), new DataSize(line.bytes()), line.requests(),
                     line.hours() == null ? "" : "%.1f".formatted(line.hours()), money(line, line.oneOff()), money(line,
                             line.firstYear()),
@@ -230,7 +230,7 @@ public record BillReport(BillAnswer bill) {
                 <h1>What this policy costs</h1>
                 %s
                 <h2>By rule</h2>
-                <table><tr><th>Rule<th class=n>Objects<th class=n>Bytes<th class=n>Once<th class=n>First year<th class=n>Staying<th class=n>Pays<th>Does</tr>
+                <table><tr><th>Rule<th class=n>Objects<th class=n>Bytes<th class=n>Once<th class=n>First year<th class=n>Staying<th class=n>Pays<th>Action</tr>
                 %s
                 </table>
                 %s

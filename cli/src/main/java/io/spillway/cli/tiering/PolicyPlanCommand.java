@@ -125,7 +125,7 @@ public final class PolicyPlanCommand extends ClientCommand {
         text.append(buckets("it gains", plan.gained())).append(buckets("it LOSES", plan.lost()))
                 .append(buckets("it keeps", plan.kept()));
         if (!plan.rules().isEmpty()) {
-            TextTable rules = new TextTable("RULE", "HOLDS", "DUE NOW", "IN 30 DAYS", "DOES");
+            TextTable rules = new TextTable("RULE", "HELD", "DUE NOW", "IN 30 DAYS", "ACTION");
             plan.rules().forEach(rule -> rules.add(rule.rule(), rule.holds().objects(), sum(rule.now()),
                     sum(rule.soon()), rule.action()));
             text.append('\n').append(rules).append(BillReport.Figure.amounts("", plan.caveats()).text());
