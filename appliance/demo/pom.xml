@@ -19,6 +19,8 @@
     <dependency><groupId>io.spillway</groupId><artifactId>appliance</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>transfer</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-s3</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-b2</artifactId></dependency>
@@ -36,6 +38,5 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-client-spi</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>regions</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sdk-core</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>policies</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -2,19 +2,18 @@ package io.spillway.demo;
 
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
+import io.spillway.admin.ActivityAnswer;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
-import io.spillway.admin.CheckAnswer;
 import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.GroupsAnswer;
 import io.spillway.admin.LeftBehindAnswer;
@@ -27,6 +26,7 @@ import io.spillway.admin.call.ClusterCalls;
 import io.spillway.admin.call.PolicyCalls;
 import io.spillway.admin.call.SiteCalls;
 import io.spillway.admin.call.TargetCalls;
+import io.spillway.admin.call.TransferCalls;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.datadirectory.AdminToken;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
@@ -35,10 +35,6 @@ import io.spillway.cluster.datadirectory.RunFile;
 /** The demo's calls of the administration API. */
 final class Administration implements AutoCloseable {
     private static final long POLL_MILLIS = 50;
-    /** A call that long, so that progress is seen. */
-    private static final int SETTLE_SECONDS = 1;
-    /** Hundreds of megabytes at the pace of a slow disk. */
-    private static final Duration LONGEST_RUN = Duration.ofMinutes(30);
 
     private final AdminClient client;
 
@@ -52,21 +48,12 @@ final class Administration implements AutoCloseable {
             RunFile running = RunFile.read(data).orElseThrow(() -> new DemoException("no appliance runs on " + data));
             return new Administration(AdminClient.at(running.admin(), AdminToken.read(data), running.certificate()));
         } catch (CredentialsException | DataDirectoryException | UnreachableException e) {
-            throw new DemoException("the appliance's administration cannot be reached: " + e.getMessage(), e);
+            throw new DemoException("the admin API is unreachable: " + e.getMessage(), e);
         }
     }
 
     TargetAnswer addTarget(String name, DemoCloud cloud) throws UnreachableException, RefusedException {
         return client.call(TargetCalls.add(cloud.request(name)));
-    }
-
-    /** How many calls a second the appliance may make of a target. */
-    void pace(String target, String calls) throws UnreachableException, RefusedException {
-        client.execute(TargetCalls.setRateLimit(target, calls));
-    }
-
-    CheckAnswer check(String policy) throws UnreachableException, RefusedException {
-        return client.call(PolicyCalls.check(policy));
     }
 
     /** What the policy would change; the plan is complete. */
@@ -96,23 +83,10 @@ final class Administration implements AutoCloseable {
         return client.call(PolicyCalls.run(run.policy(), run.run()));
     }
 
-    /** Runs a policy and waits until no move is open and no release due. */
-    RunAnswer runToTheEnd(String policy, Instant at, Consumer<RunAnswer> seen)
-            throws UnreachableException, RefusedException, DemoException, InterruptedException {
-        long end = System.nanoTime() + LONGEST_RUN.toNanos();
-        RunAnswer run = over(begin(policy, at));
-        while (!Boolean.TRUE.equals(run.settled())) {
-            if (System.nanoTime() - end > 0) {
-                throw new DemoException("the run did not come to its end within " + LONGEST_RUN.toMinutes()
-                        + " minutes; look at: spillway status and spillway target list");
-            }
-            run = client.call(PolicyCalls.settle(run.policy(), run.run(), SETTLE_SECONDS));
-            seen.accept(run);
-        }
-        if (!run.problems().isEmpty()) {
-            throw new DemoException("the run has problems: " + String.join("; ", run.problems()));
-        }
-        return run;
+    /** Returns the bytes that policy runs have moved since the node started, including unfinished uploads. */
+    long movedBytes() throws UnreachableException, RefusedException {
+        return Stream.of(client.call(TransferCalls.activity())).filter(activity -> activity.kind().equals("policy"))
+                .mapToLong(ActivityAnswer::bytes).sum();
     }
 
     /** Answers a token by which a node can join. */
@@ -182,32 +156,18 @@ final class Administration implements AutoCloseable {
         client.close();
     }
 
-    private RunAnswer over(RunAnswer begun)
-            throws UnreachableException, RefusedException, DemoException, InterruptedException {
-        RunAnswer run = begun;
-        while (run.isOpen()) {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            run = look(run);
-        }
-        if (run.problem() != null) {
-            throw new DemoException("the run ended early: " + run.problem());
-        }
-        return run;
-    }
-
     /**
      * How far the moves of a run's rules have come.
      *
-     * @param moved whose bytes are in the cloud and committed
-     * @param released of those, whose local bytes have been given up
-     * @param open that are still to be moved
+     * @param moved the moves that are committed
+     * @param released the committed moves whose local copy is released
+     * @param open the moves that are not yet committed
      */
     record MoveCount(long moved, long released, long open) {
-        private static final List<String> OPEN = List.of("planned", "uploading", "uploaded", "verified");
-
         static MoveCount of(RunAnswer run) {
             long released = states(run, List.of("released"));
-            return new MoveCount(released + states(run, List.of("committed")), released, states(run, OPEN));
+            return new MoveCount(released + states(run, List.of("committed")), released,
+                    states(run, List.of("planned", "uploading", "uploaded", "verified")));
         }
 
         private static long states(RunAnswer run, List<String> names) {

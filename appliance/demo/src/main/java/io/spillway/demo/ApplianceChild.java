@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.CredentialsException;
-import io.spillway.cluster.api.text.DataSize;
 import io.spillway.demo.Children.ChildProcess;
 import org.jspecify.annotations.Nullable;
 
@@ -31,23 +31,20 @@ import org.jspecify.annotations.Nullable;
 final class ApplianceChild implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final int S3_PORT = 9320;
-    private static final String ANY_PORT = HOST + ":0";
+    static final String ANY_PORT = HOST + ":0";
     private static final String MAIN = "io.spillway.appliance.Main";
     private static final Pattern READY = Pattern.compile("ready s3=(\\S+) admin=(\\S+) data=.*");
     private static final Pattern PAGES = Pattern.compile("pages (\\S+).*");
     /** Some seconds; a machine that does much else at the time may take minutes. */
     private static final long START_SECONDS = 300;
-    /** Objects up to this size have no chunk file. */
-    static final DataSize INLINE_MAX = new DataSize(8 << 10);
-    /** The demo wants to see files go. */
-    private static final List<String> SETTINGS = List.of("tier.release-grace=0s",
-            "tier.interval=1s", "store.inline-max=" + INLINE_MAX.bytes());
+    /** By default, a local copy is released an hour after its move. */
+    private static final List<String> SETTINGS = List.of("tier.release-grace=0s", "tier.interval=1s");
 
     private final ChildProcess child;
     private final Launch launch;
     private final URI s3Address;
     private final URI adminAddress;
-    private final S3Door s3;
+    private final S3Connection s3;
     private final Administration administration;
 
     private ApplianceChild(ChildProcess child, Launch launch, URI s3Address, URI adminAddress)
@@ -56,7 +53,7 @@ final class ApplianceChild implements AutoCloseable {
         this.launch = launch;
         this.s3Address = s3Address;
         this.adminAddress = adminAddress;
-        this.s3 = S3Door.open(s3Address, launch.credentials());
+        this.s3 = S3Connection.open(s3Address, launch.credentials());
         this.administration = Administration.of(launch.data());
     }
 
@@ -87,16 +84,22 @@ final class ApplianceChild implements AutoCloseable {
 
         /** What follows {@code spillway} on the command line. */
         List<Object> arguments() {
-            List<Object> arguments = new ArrayList<>(
-                    List.of("serve", "--data", data, "--s3", s3, "--admin", admin));
+            return Stream.concat(Stream.of("serve", "--data", data), options().stream()).toList();
+        }
+
+        /** The options of {@code serve} other than the data directory. */
+        List<Object> options() {
+            List<Object> arguments = new ArrayList<>(List.of("--s3", s3, "--admin", admin));
             SETTINGS.forEach(setting -> arguments.addAll(List.of("--set", setting)));
             arguments.addAll(more);
             return arguments;
         }
 
-        private ProcessBuilder process() {
+        private ProcessBuilder process(List<String> javaOptions) {
             List<String> command = new ArrayList<>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            // The inherited options come last, so that SPILLWAY_JAVA_OPTS overrides the demo's choice.
+            command.addAll(javaOptions);
             command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
             command.add("-Dspillway.bound-to=" + ProcessHandle.current().pid());
             command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
@@ -129,7 +132,7 @@ final class ApplianceChild implements AutoCloseable {
         try {
             List<ChildProcess> processes = new ArrayList<>();
             for (Launch launch : launches) {
-                processes.add(children.start(launch.process()));
+                processes.add(children.start(launch.process(children.javaOptions())));
             }
             List<ApplianceChild> serving = new ArrayList<>();
             for (int i = 0; i < launches.size(); i++) {
@@ -159,7 +162,7 @@ final class ApplianceChild implements AutoCloseable {
         return adminAddress;
     }
 
-    S3Door s3() {
+    S3Connection s3() {
         return s3;
     }
 
@@ -171,8 +174,9 @@ final class ApplianceChild implements AutoCloseable {
         return child;
     }
 
-    /** SIGKILL, as if the machine lost it; returns when it is gone. */
-    void kill() throws InterruptedException {
+    /** Prints the command, sends SIGKILL, and returns when the process is gone. */
+    void kill(Narration narration) throws InterruptedException {
+        narration.command("kill -9 " + child.process().pid());
         child.kill();
     }
 
@@ -190,11 +194,16 @@ final class ApplianceChild implements AutoCloseable {
         administration.close();
     }
 
-    private static String address(URI door) {
-        return door.getHost() + ":" + door.getPort();
+    private static String address(URI endpoint) {
+        return endpoint.getHost() + ":" + endpoint.getPort();
     }
 
-    /** Where its web pages are, by the link that logs in once. Its second line says so; it is read here, and only once. */
+    void printAddresses(Narration narration, CommandText commands) throws DemoException, InterruptedException {
+        narration.line("\nDashboard    %s\nS3 endpoint  %s\nCredentials  %s".formatted(pages(), s3Address,
+                commands.shorten(launch.credentials())));
+    }
+
+    /** Returns the dashboard's sign-in link from the second line of output. Call it only once. */
     String pages() throws DemoException, InterruptedException {
         Matcher pages = PAGES.matcher(line(child.process()));
         return pages.matches() ? pages.group(1) : adminAddress.toString();
@@ -223,6 +232,6 @@ final class ApplianceChild implements AutoCloseable {
     /** What a process said last, which tells why it ended. */
     static String lastLine(Path log) throws IOException {
         List<String> lines = Files.exists(log) ? Files.readAllLines(log) : List.of();
-        return lines.stream().filter(line -> !line.isBlank()).reduce((_, last) -> last).orElse("it said nothing");
+        return lines.stream().filter(line -> !line.isBlank()).reduce((_, last) -> last).orElse("its log is empty");
     }
 }

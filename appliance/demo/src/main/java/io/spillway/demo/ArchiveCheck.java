@@ -5,15 +5,17 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.spillway.admin.TransferAnswer.Volume;
 import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.demo.ObjectDoor.MissingObjectException;
-import io.spillway.demo.ObjectDoor.ObjectName;
-import io.spillway.demo.ObjectDoor.Seen;
+import io.spillway.demo.ObjectReader.MissingObjectException;
+import io.spillway.demo.ObjectReader.ObjectName;
+import io.spillway.demo.ObjectReader.Seen;
 import io.spillway.transfer.folder.FileNames;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -23,9 +25,12 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
  *
  * @param objects how many the import has copied
  */
-record ArchiveCheck(S3Door s3, Path source, Narration narration, long objects) {
+record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, long objects) {
+    /** An error names at most this many files. */
+    private static final int SHOWN = 5;
+
     /** What the listing shows in another storage class. */
-    static Volume tiered(S3Door s3) throws DemoException {
+    static Volume tiered(S3Connection s3) throws DemoException {
         LongAdder count = new LongAdder();
         LongAdder bytes = new LongAdder();
         s3.eachPage(DemoPolicy.BUCKET, page -> page.values().stream()
@@ -36,6 +41,17 @@ record ArchiveCheck(S3Door s3, Path source, Narration narration, long objects) {
         return new Volume(count.sum(), bytes.sum());
     }
 
+    /** Returns the first tiered object of the listing. */
+    static ObjectName findTiered(S3Connection s3) throws DemoException {
+        List<ObjectName> first = new ArrayList<>();
+        s3.eachPage(DemoPolicy.BUCKET, page -> page.forEach((name, seen) -> {
+            if (first.isEmpty() && !seen.storageClass().equals(ObjectStat.STANDARD)) {
+                first.add(name);
+            }
+        }));
+        return first.stream().findFirst().orElseThrow(() -> new DemoException("the bucket has no tiered object"));
+    }
+
     /** Compares regular files, except those with the given keys. The bytes of links are compared after an export. */
     String readBack(Set<String> lost) throws DemoException {
         return each("Reading objects", (name, seen) -> {
@@ -43,28 +59,44 @@ record ArchiveCheck(S3Door s3, Path source, Narration narration, long objects) {
                 return true;
             }
             String read = s3.readWhole(name, seen.size()).whole();
-            Path file = below(source, name);
+            Path file = below(source.root(), name);
             if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) {
                 return true;
             }
             try (InputStream bytes = Files.newInputStream(file)) {
                 return Fingerprint.digest(bytes).equals(read);
             }
-        }) + " objects, %,d lost, 0 changed".formatted(lost.size());
+        }) + " objects compared by SHA-256: %,d lost, 0 changed.".formatted(lost.size());
     }
 
-    String compareWith(Path exported) throws DemoException {
-        return each("Comparing files", (name, _) -> {
-            Path original = below(source, name);
-            Path copy = below(exported, name);
-            PosixFileAttributes one = Files.readAttributes(original, PosixFileAttributes.class, NOFOLLOW_LINKS);
-            PosixFileAttributes other = Files.readAttributes(copy, PosixFileAttributes.class, NOFOLLOW_LINKS);
-            boolean contents = one.isSymbolicLink()
-                    ? Files.readSymbolicLink(original).equals(Files.readSymbolicLink(copy))
-                    : one.isDirectory() || Files.mismatch(original, copy) < 0;
-            return contents && one.lastModifiedTime().equals(other.lastModifiedTime())
-                    && one.permissions().equals(other.permissions());
-        }) + " exported files have the contents, times and modes of their originals";
+    /** Fails unless the export has every file of the source, and every object equals its original. */
+    String compareWith(Path exported) throws DemoException, IOException {
+        requireEveryFile(source, exported);
+        return each("Comparing files", (name, _) -> isSameFile(below(source.root(), name), below(exported, name)))
+                + " exported files have the contents, times and modes of their originals, and none is missing.";
+    }
+
+    /** Walks the source, because a listing of the bucket cannot show a file that was never imported. */
+    static void requireEveryFile(SourceTree source, Path exported) throws DemoException, IOException {
+        List<Path> missing = new ArrayList<>();
+        source.forEachFile((file, _) -> {
+            if (missing.size() < SHOWN && !Files.isRegularFile(exported.resolve(file), NOFOLLOW_LINKS)) {
+                missing.add(file);
+            }
+        });
+        if (!missing.isEmpty()) {
+            throw new DemoException("files are missing from the export, such as " + missing);
+        }
+    }
+
+    static boolean isSameFile(Path original, Path copy) throws IOException {
+        PosixFileAttributes one = Files.readAttributes(original, PosixFileAttributes.class, NOFOLLOW_LINKS);
+        PosixFileAttributes other = Files.readAttributes(copy, PosixFileAttributes.class, NOFOLLOW_LINKS);
+        boolean contents = one.isSymbolicLink()
+                ? Files.readSymbolicLink(original).equals(Files.readSymbolicLink(copy))
+                : one.isDirectory() || Files.mismatch(original, copy) < 0;
+        return contents && one.lastModifiedTime().equals(other.lastModifiedTime())
+                && one.permissions().equals(other.permissions());
     }
 
     private static Path below(Path root, ObjectName name) {
@@ -101,7 +133,7 @@ record ArchiveCheck(S3Door s3, Path source, Narration narration, long objects) {
     private static void compare(Comparison comparison, Map.Entry<ObjectName, Seen> object) throws DemoException {
         try {
             if (!comparison.agrees(object.getKey(), object.getValue())) {
-                throw new DemoException(object.getKey() + " differs from its file; has the file changed meanwhile?");
+                throw new DemoException(object.getKey() + " differs from its source file");
             }
         } catch (MissingObjectException | IOException e) {
             throw new DemoException(object.getKey() + " cannot be compared: " + e, e);

@@ -1,138 +1,152 @@
 package io.spillway.demo;
 
-import java.io.IOException;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAccumulator;
-import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.BillAnswer;
 import io.spillway.admin.TransferAnswer;
 import io.spillway.admin.TransferAnswer.Volume;
-import io.spillway.demo.DemoPolicy.DemoRule;
+import io.spillway.cli.text.TextTable;
+import io.spillway.cluster.api.text.DataSize;
+import io.spillway.policy.price.Money;
 
 /**
- * The tour of a real archive: it comes in with its age, and the real clock decides what moves. Each step runs the command that it
- * prints, and the tour fails unless what moved is what the bill promised.
+ * The default tour: imports a folder, prices a policy, tiers through a crash, loses the node and restores it. It fails
+ * unless the policy moves what the estimate said, and every file comes back intact.
  */
-record ArchiveTour(Narration narration, CommandText commands, DemoFolder folder, DemoCloud cloud,
-        ApplianceChild appliance, Path source, Duration age) {
-    /** The rule takes the first of these that some file has reached. */
-    private static final List<Duration> AGES = List.of(Duration.ofDays(730), Duration.ofDays(365), Duration.ofDays(30));
+record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPolicy policy) implements Tour {
+    private static final DataSize SCALED_SIZE = new DataSize(100L << 40);
+    /** Without reads, a comparison would hide the fees for retrieval and egress. */
+    private static final int READ_PERCENT = 1;
 
-    /** The age from which the policy moves the files of a folder; empty if none is old enough for the real clock. */
-    static Optional<Duration> ageFor(Path source) throws IOException {
-        if (!Files.isDirectory(source)) {
-            return Optional.empty();
-        }
-        long now = Instant.now().getEpochSecond();
-        LongAccumulator oldest = new LongAccumulator(Math::max, 0);
-        Files.walkFileTree(source.toRealPath(), new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-                return DemoFolder.isOne(folder) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                if (attributes.isRegularFile() && attributes.size() > 0) {
-                    oldest.accumulate(now - attributes.lastModifiedTime().toInstant().getEpochSecond());
-                }
-                return oldest.get() > AGES.getFirst().toSeconds()
-                        ? FileVisitResult.TERMINATE
-                        : FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException e) {
-                // The import lists it.
-                return FileVisitResult.CONTINUE;
-            }
+    @Override
+    public String run() throws Exception {
+        Narration narration = terminal.narration();
+        narration.step("Start a node", () -> node.start());
+        long objects = narration.step("Import the files", () -> importFolder(terminal, source));
+        Volume due = narration.step("See the bill before anything moves", this::estimate);
+        narration.step("Add an encrypted target, and apply the policy", () -> {
+            node.addEncryptedTarget();
+            terminal.showQuietly("policy", "apply", terminal.folder().policy(), "--yes");
         });
-        return AGES.stream().filter(age -> oldest.get() > age.toSeconds()).findFirst();
+        narration.step("Start tiering, and kill the node in the middle of the run",
+                () -> new KilledRun(terminal, node).perform(due));
+        narration.step("Finish the run", () -> finishRun(due));
+        narration.step("Read every file back over S3", () -> narration.say(check(objects).readBack(Set.of())));
+        narration.step("Protect the files that stayed local", this::protect);
+        narration.step("Lose the node, with its disk and its keys", node::destroy);
+        narration.step("Restore it from the target and the recovery key", node::restore);
+        narration.step("Export the bucket, and compare every file with its original", () -> {
+            terminal.show("bucket", "export", DemoPolicy.BUCKET, terminal.folder().exported(), "--wait");
+            narration.say(check(objects).compareWith(terminal.folder().exported()));
+        });
+        return "Every imported file survived a crash and the loss of the node.";
     }
 
-    void give() throws Exception {
-        TransferAnswer imported = narration.step("Import the folder with its real ages",
-                () -> importFolder(terminal(), folder, source));
-        Volume promised = narration.step("Ask for the bill", this::bill);
-        narration.step("Apply the policy, and run it by the real clock", () -> move(promised));
-        ArchiveCheck check = new ArchiveCheck(appliance.s3(), source, narration,
-                imported.progress().copied().objects());
-        narration.step("Read every object back over S3, and compare it with its file",
-                () -> narration.line(check.readBack(Set.of())));
-        narration.step("Export everything, and compare the two folders", () -> {
-            terminal().show("bucket", "export", DemoPolicy.BUCKET, folder.exported(), "--wait");
-            narration.line(check.compareWith(folder.exported()));
-        });
-    }
-
-    static TransferAnswer importFolder(Terminal terminal, DemoFolder folder, Path source) throws Exception {
-        List<Object> words = new ArrayList<>(List.of("bucket", "import", source, DemoPolicy.BUCKET, "--wait"));
-        Path own = folder.path().toRealPath();
-        if (own.startsWith(source) && !own.equals(source)) {
-            words.addAll(List.of("--exclude", "/" + source.relativize(own)));
+    /** Returns the number of imported objects. */
+    static long importFolder(Terminal terminal, SourceTree source) throws Exception {
+        List<Object> words = new ArrayList<>(List.of("bucket", "import", source.root(), DemoPolicy.BUCKET, "--wait"));
+        Path own = terminal.folder().path().toRealPath();
+        if (own.startsWith(source.root())) {
+            words.addAll(List.of("--exclude", "/" + source.root().relativize(own)));
         }
         terminal.show(words.toArray());
-        return AdminClient.read(terminal.run("transfers", "list", "--json"), TransferAnswer[].class)[0];
+        return AdminClient.read(terminal.run("transfers", "list", "--json"), TransferAnswer[].class)[0].progress()
+                .copied().objects();
     }
 
-    static void writePolicy(Narration narration, CommandText commands, DemoFolder folder, Duration age)
-            throws IOException {
-        String policy = """
-                apiVersion: spillway/v1
-                policy: %s
-                applies: { account: default, containers: ["%s"] }
-                rules:
-                  - name: old files
-                    when: object.age > days(%d)
-                    then: { tier: %s }
-                """.formatted(DemoPolicy.NAME, DemoPolicy.BUCKET, age.toDays(), DemoRule.TARGET);
-        Files.writeString(folder.policy(), policy);
-        narration.command("cat " + commands.command(folder.policy()));
-        narration.line(policy);
+    /** Returns what is due now. The target does not exist yet, so it is priced as a real service. */
+    private Volume estimate() throws Exception {
+        Narration narration = terminal.narration();
+        terminal.writePolicy(policy.text());
+        String place = node.cloud().place();
+        BillAnswer bill = terminal.showAndRead(BillAnswer.class, "policy", "simulate", terminal.folder().policy(),
+                "--target", DemoPolicy.TARGET + "=" + place, "--read-rate", READ_PERCENT + "%");
+        printOffers("These files", bill);
+        printOffers("SCALED to " + SCALED_SIZE + " of such files",
+                new ScaledEstimate(policy, place, READ_PERCENT / 100.0).price(source, SCALED_SIZE));
+        narration.line("\n");
+        narration.say("These are each provider's cheapest classes if " + READ_PERCENT + "% of the data is read each"
+                + " month, without tax, audits, backups and protection. Prices: "
+                + String.join("; ", bill.comparison().stream().map(BillAnswer.Offer::prices).distinct().toList())
+                + ".");
+        List<BillAnswer.Week> now = bill.weeks().stream().filter(week -> week.week() == 0).toList();
+        return new Volume(now.stream().mapToLong(BillAnswer.Week::objects).sum(),
+                now.stream().mapToLong(BillAnswer.Week::bytes).sum());
     }
 
-    /** What the bill says would move at once. The target does not exist yet, so it is priced as a real service. */
-    private Volume bill() throws Exception {
-        writePolicy(narration, commands, folder, age);
-        String target = DemoRule.TARGET + "=" + cloud.place();
-        terminal().show("policy", "simulate", folder.policy(), "--target", target);
-        List<BillAnswer.Week> atOnce = AdminClient
-                .read(terminal().run("policy", "simulate", folder.policy(), "--target", target, "--json"),
-                        BillAnswer.class)
-                .weeks()
-                .stream().filter(week -> week.week() == 0).toList();
-        return new Volume(atOnce.stream().mapToLong(BillAnswer.Week::objects).sum(),
-                atOnce.stream().mapToLong(BillAnswer.Week::bytes).sum());
+    private void printOffers(String subject, BillAnswer bill) {
+        TextTable table = new TextTable("PROVIDER:REGION:CLASS", "UPLOAD", "FIRST YEAR", "READS");
+        bill.comparison().forEach(offer -> table.add(offer.place(), Money.of(offer.oneOff()).text(bill.currency()),
+                Money.of(offer.firstYear()).text(bill.currency()), offer.reads()));
+        terminal.narration().line("\n%s: the policy moves %s.\n%s".formatted(subject,
+                new DataSize(bill.moved().bytes()), table));
     }
 
-    private void move(Volume promised) throws Exception {
-        terminal().show(Stream.concat(Stream.of("target", "add", DemoRule.TARGET), cloud.options().stream()).toArray());
-        terminal().show("policy", "apply", folder.policy(), "--yes");
-        terminal().show("policy", "run", DemoPolicy.NAME, "--wait");
-        Volume moved = ArchiveCheck.tiered(appliance.s3());
-        narration.line("""
-                promised by simulate   %s
-                moved, by S3 listing   %s
-                in the cloud           %s, compressed packs and metadata backups""".formatted(promised, moved,
-                cloud.footprint()));
-        if (!moved.equals(promised)) {
-            throw new DemoException("simulate promised " + promised + ", but " + moved + " moved");
+    private void finishRun(Volume due) throws Exception {
+        terminal.showQuietly("policy", "run", DemoPolicy.NAME, "--wait");
+        Volume tiered = ArchiveCheck.tiered(appliance().s3());
+        if (!tiered.equals(due)) {
+            throw new DemoException("the estimate said " + due + ", but " + tiered + " were tiered; see "
+                    + terminal.folder().log());
+        }
+        terminal.narration().line("""
+                Due, by the estimate     %s
+                Tiered, by S3 listing    %s
+                Stored in the target     %s, with metadata backups""".formatted(due, tiered,
+                new DataSize(node.cloud().storedBytes())));
+    }
+
+    private void protect() throws Exception {
+        Instant begun = Instant.now();
+        terminal.appendToPolicy("protect: { target: " + DemoPolicy.TARGET + ", every: 10s }");
+        terminal.showQuietly("policy", "apply", terminal.folder().policy(), "--yes");
+        node.awaitProtection(DemoPolicy.BUCKET, "a recovery point",
+                bucket -> bucket.recoveryPoint() != null && bucket.recoveryPoint().isAfter(begun));
+        terminal.show("bucket", "protection", DemoPolicy.BUCKET);
+    }
+
+    private ArchiveCheck check(long objects) {
+        return new ArchiveCheck(appliance().s3(), source, terminal.narration(), objects);
+    }
+
+    @Override
+    public ApplianceChild appliance() {
+        return node.appliance();
+    }
+
+    @Override
+    public void printNextSteps() throws DemoException, InterruptedException {
+        appliance().printAddresses(terminal.narration(), terminal.commands());
+        terminal.narration().line("\nThree things to try, from this folder in another terminal:");
+        printSuggestions();
+    }
+
+    @Override
+    public void printRestartSteps() throws DemoException {
+        // A simulated cloud ends with the demo, and takes the tiered data with it.
+        if (node.cloud().isFolder()) {
+            terminal.narration().line("\nTo start the restored node again and get a link to its dashboard:");
+            terminal.narration().command(terminal.commands().spillway("serve", "--data", terminal.data(), "--s3",
+                    ApplianceChild.ANY_PORT, "--admin", ApplianceChild.ANY_PORT));
+            terminal.narration().line("\nThen three things to try, from this folder in another terminal:");
+            printSuggestions();
         }
     }
 
-    private Terminal terminal() {
-        return new Terminal(narration, commands, folder);
+    private void printSuggestions() throws DemoException {
+        String example = ArchiveCheck.findTiered(appliance().s3()).toString();
+        terminal.suggest("See where a file is stored, and why.", "object", "explain", example);
+        terminal.suggest("Bring it back to the local disk.", "object", "recall", example, "--wait");
+        terminal.suggest("Verify what the target holds.", "target", "audit", DemoPolicy.TARGET);
+    }
+
+    @Override
+    public void close() {
+        node.close();
     }
 }

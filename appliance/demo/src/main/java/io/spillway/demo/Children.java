@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -13,15 +14,24 @@ final class Children implements AutoCloseable {
     private static final long SIGNAL_MILLIS = 2_000;
 
     private final Deque<ChildProcess> running = new ArrayDeque<>();
+    private final List<String> javaOptions;
     private boolean closed;
     private volatile boolean signalled;
     private volatile boolean staying;
 
-    /** Bound to the life of this process. */
-    static Children bound() {
-        Children children = new Children();
+    private Children(List<String> javaOptions) {
+        this.javaOptions = List.copyOf(javaOptions);
+    }
+
+    /** Creates a set of processes that end with this one. Its nodes get the given JVM options. */
+    static Children bound(List<String> javaOptions) {
+        Children children = new Children(javaOptions);
         Runtime.getRuntime().addShutdownHook(new Thread(children::end, "end-children"));
         return children;
+    }
+
+    List<String> javaOptions() {
+        return javaOptions;
     }
 
     /** @throws IOException if it cannot be started, or the demo is ending */
@@ -74,7 +84,7 @@ final class Children implements AutoCloseable {
     /** A process that the demo started. */
     static final class ChildProcess {
         /** The appliance gives its requests and moves some seconds to end. */
-        private static final Duration PATIENCE = Duration.ofSeconds(20);
+        private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
         private final Process process;
 
@@ -90,7 +100,7 @@ final class Children implements AutoCloseable {
         void stop() {
             process.destroy();
             try {
-                if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                     kill();
                 }
             } catch (InterruptedException e) {

@@ -18,32 +18,31 @@ import io.spillway.admin.ClusterAnswer;
 import io.spillway.admin.ClusterAnswer.NodeAnswer;
 import io.spillway.admin.ClusterAnswer.RepairAnswer;
 import io.spillway.demo.ApplianceChild.Launch;
-import io.spillway.demo.Children.ChildProcess;
-import io.spillway.demo.ObjectDoor.StoredObject;
+import io.spillway.demo.ObjectReader.StoredObject;
 
 /** The nodes of a tour, and the steps that the tours of clusters share. */
-abstract class ClusterTour implements AutoCloseable {
+abstract class ClusterTour implements Tour {
     static final int S3_PORT = 9320;
     static final long POLL_MILLIS = 200;
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     final Narration narration;
     final CommandText commands;
     final DemoFolder folder;
     final Children children;
+    final SourceFiles files;
     final List<ApplianceChild> nodes = new ArrayList<>();
     /** Where each node listens to the others. */
     final List<String> addresses = new ArrayList<>();
     final Queue<StoredObject> acknowledged = new ConcurrentLinkedQueue<>();
 
-    ClusterTour(Narration narration, CommandText commands, DemoFolder folder, Children children) {
-        this.narration = narration;
-        this.commands = commands;
-        this.folder = folder;
+    ClusterTour(Terminal terminal, Children children, SourceFiles files) {
+        this.narration = terminal.narration();
+        this.commands = terminal.commands();
+        this.folder = terminal.folder();
         this.children = children;
+        this.files = files;
     }
-
-    abstract void give(SourceFiles files) throws Exception;
 
     ApplianceChild start(List<Object> more) throws Exception {
         int number = nodes.size() + 1;
@@ -85,7 +84,7 @@ abstract class ClusterTour implements AutoCloseable {
 
     /** Waits until every object is on two nodes. */
     RepairAnswer awaitCopies(Instant since) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             ClusterAnswer cluster = nodes.getFirst().administration().cluster();
             RepairAnswer repair = cluster.repair();
@@ -94,7 +93,7 @@ abstract class ClusterTour implements AutoCloseable {
                 return repair;
             }
             if (System.nanoTime() - end > 0) {
-                throw new DemoException("not every object is on two nodes after " + PATIENCE + ": " + cluster);
+                throw new DemoException("re-replication did not finish in time: " + cluster);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -113,17 +112,17 @@ abstract class ClusterTour implements AutoCloseable {
                 differences = new ReadBack(nodes.get(number - 1).s3()).differences(acknowledged, _ -> count.step());
             }
             if (!differences.isEmpty()) {
-                throw new DemoException("node " + number + " lacks or has changed " + differences.size()
-                        + " objects: " + differences.stream().limit(5).toList());
+                throw new DemoException("node " + number + " has " + differences.size()
+                        + " missing or changed objects: " + differences.stream().limit(5).toList());
             }
         }
         narration.line("%,d objects on %s nodes, 0 missing, 0 changed".formatted(acknowledged.size(), howMany));
         return true;
     }
 
-    /** The node that the demo stays with. */
-    ChildProcess first() {
-        return nodes.getFirst().process();
+    @Override
+    public ApplianceChild appliance() {
+        return nodes.getFirst();
     }
 
     /** Closes the clients; the nodes go on. */
@@ -138,14 +137,13 @@ abstract class ClusterTour implements AutoCloseable {
                 .boxed().toList();
     }
 
-    /** The last words before the demo only stays up. */
-    void sayWhatToTry() throws DemoException, InterruptedException {
-        narration.line("\neach node takes every request\n\n        dashboard and S3");
+    @Override
+    public void printNextSteps() throws DemoException, InterruptedException {
         for (int number : running()) {
-            narration.line("node %d  %s   %s".formatted(number, nodes.get(number - 1).pages(),
-                    nodes.get(number - 1).s3Address()));
+            narration.line("\nNode " + number);
+            nodes.get(number - 1).printAddresses(narration, commands);
         }
+        narration.line("\nAny node serves any request. Try this in another terminal:");
         narration.command(commands.spillway(words("status")));
-        narration.line("\nThey stay up until Ctrl-C.");
     }
 }

@@ -11,6 +11,11 @@ import io.spillway.cluster.api.name.Shell;
 
 /** Writes commands as the user would type them in the folder that the demo was started in. */
 final class CommandText {
+    /** Leaves room in 80 columns for the indent, the prompt and a backslash. */
+    private static final int WIDTH = 73;
+    /** No argument can contain this character. */
+    private static final String OPTION_MARK = "\0";
+
     private final Path here;
     private final String launcher;
 
@@ -29,11 +34,20 @@ final class CommandText {
         return command(all.toArray());
     }
 
-    /** Paths are shortened, and what a shell would take apart is quoted. */
+    /** Shortens paths, quotes words for the shell, and continues a long command on the next line before an option. */
     String command(Object... words) {
-        return Arrays.stream(words)
-                .map(word -> Shell.quote(word instanceof Path path ? shorten(path) : word.toString()))
-                .collect(Collectors.joining(" "));
+        String joined = Arrays.stream(words).map(word -> {
+            String quoted = Shell.quote(word instanceof Path path ? shorten(path) : word.toString());
+            return (quoted.startsWith("--") ? OPTION_MARK : " ") + quoted;
+        }).collect(Collectors.joining()).substring(1);
+        StringBuilder text = new StringBuilder();
+        for (String part : joined.split(OPTION_MARK, -1)) {
+            if (!text.isEmpty()) {
+                text.append(text.length() - text.lastIndexOf("\n") + part.length() > WIDTH ? " \\\n    " : " ");
+            }
+            text.append(part);
+        }
+        return text.toString();
     }
 
     /** A path below the current folder without that folder. */

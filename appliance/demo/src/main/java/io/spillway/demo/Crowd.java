@@ -49,7 +49,7 @@ final class Crowd {
         } catch (DemoException e) {
             return Optional.of(e);
         } catch (RuntimeException e) {
-            return Optional.of(new DemoException("a defect of the demo at " + one + ": " + e, e));
+            return Optional.of(new DemoException("internal error of the demo at " + one + ": " + e, e));
         }
     }
 }

@@ -33,7 +33,6 @@ import io.spillway.cloud.s3.S3CloudStore.S3Credentials;
 import io.spillway.cloud.s3.S3Settings;
 import io.spillway.cloud.s3.S3Target;
 import io.spillway.demo.Children.ChildProcess;
-import io.spillway.demo.Placement.Footprint;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
@@ -51,9 +50,9 @@ final class DemoCloud {
     private final Map<String, String> credentials;
     private final Contents contents;
 
-    /** Looks at what lies in the cloud now. */
+    /** Measures what the target holds now. */
     private interface Contents {
-        Footprint look() throws DemoException;
+        long countBytes() throws DemoException;
     }
 
     private DemoCloud(String type, List<Map.Entry<String, Object>> settings, Map<String, String> credentials,
@@ -66,9 +65,8 @@ final class DemoCloud {
 
     /** A folder that stands for a cloud. It stays when the demo ends, to be looked at. */
     static DemoCloud inFolder(DemoFolder folder) {
-        // What files of objects end in: see docs/formats/directory-target.md.
         return new DemoCloud("directory", List.of(Map.entry("path", folder.cloud())), Map.of(),
-                () -> Footprint.of(folder.cloud(), ".object"));
+                () -> countBytes(folder.cloud()));
     }
 
     /** Starts LocalStack, which the first time is installed, and makes a bucket with versions on it. */
@@ -77,12 +75,12 @@ final class DemoCloud {
         // It takes any credentials.
         Map<String, String> credentials = Map.of("aws_access_key_id", KEY_ID, "aws_secret_access_key", KEY);
         Server server = Server.start(children, folder, home, "localstack", "/_localstack/health");
-        try (S3Client client = S3Door.client(server.endpoint(), credentials)) {
+        try (S3Client client = S3Connection.client(server.endpoint(), credentials)) {
             client.createBucket(request -> request.bucket(BUCKET));
             client.putBucketVersioning(request -> request.bucket(BUCKET)
                     .versioningConfiguration(versioning -> versioning.status(BucketVersioningStatus.ENABLED)));
         } catch (SdkException e) {
-            throw new DemoException("no bucket could be made on LocalStack: " + e.getMessage(), e);
+            throw new DemoException("no bucket could be created on LocalStack: " + e.getMessage(), e);
         }
         S3Target target = new S3Target(BUCKET, "us-east-1", Optional.of(server.endpoint()), "");
         return bucket("s3", server.endpoint(), folder, credentials, () -> new S3CloudStore(target, S3Settings.DEFAULT,
@@ -136,11 +134,16 @@ final class DemoCloud {
         };
     }
 
-    /** The options of {@code target add} that describe it. */
-    List<Object> options() {
-        List<Object> options = new ArrayList<>(List.of("--type", type));
+    boolean isFolder() {
+        return type.equals("directory");
+    }
+
+    /** Appends the options that describe this target to a command. */
+    Object[] withOptions(Object... words) {
+        List<Object> options = new ArrayList<>(List.of(words));
+        options.addAll(List.of("--type", type));
         settings.forEach(setting -> options.addAll(List.of("--" + setting.getKey(), setting.getValue())));
-        return options;
+        return options.toArray();
     }
 
     /** The same as the administration API takes it. */
@@ -151,20 +154,26 @@ final class DemoCloud {
         return Map.of("name", name, "type", type, "settings", given, "credentials", credentials);
     }
 
-    /** What lies in it now. */
-    Footprint footprint() throws DemoException {
-        return contents.look();
+    long storedBytes() throws DemoException {
+        return contents.countBytes();
     }
 
-    private static Footprint listed(Supplier<CloudStore> opened) throws DemoException {
-        long files = 0;
+    private static long countBytes(Path folder) throws DemoException {
+        try {
+            // See docs/formats/directory-target.md for the suffix.
+            return new SourceTree(folder).bytes(file -> file.toString().endsWith(".object"));
+        } catch (IOException e) {
+            throw new DemoException("the folder " + folder + " cannot be read: " + e, e);
+        }
+    }
+
+    private static long listed(Supplier<CloudStore> opened) throws DemoException {
         long bytes = 0;
         try (CloudStore store = opened.get()) {
             for (Listing.Item item : store.listAll("", PAGE)) {
-                files++;
                 bytes += item instanceof Listing.Stored stored ? stored.length() : 0;
             }
-            return new Footprint(files, bytes);
+            return bytes;
         } catch (CloudException e) {
             throw new DemoException("the bucket " + BUCKET + " cannot be listed: " + e.getMessage(), e);
         }
@@ -174,7 +183,7 @@ final class DemoCloud {
     private record Server(URI endpoint, String announcement) {
         private static final Path SCRIPTS = Path.of("localstack-tests", "servers");
         /** The first start installs it: about a minute, more on a slow line. */
-        private static final Duration PATIENCE = Duration.ofMinutes(6);
+        private static final Duration TIMEOUT = Duration.ofMinutes(6);
         private static final int ASK_MILLIS = 5_000;
         private static final long POLL_MILLIS = 200;
 
@@ -190,7 +199,7 @@ final class DemoCloud {
             Path relative = SCRIPTS.resolve(name + ".sh");
             Path script = home.map(path -> path.resolve(relative)).filter(Files::isExecutable)
                     .orElseThrow(() -> new DemoException("this cloud needs " + relative
-                            + " of the project's tree, which is not there; start the demo with ./spillway of a clone"));
+                            + ", which is missing; run ./spillway demo in a checkout"));
             Path log = folder.cloudLog(name);
             try {
                 int port = freePort();
@@ -200,14 +209,14 @@ final class DemoCloud {
                 ChildProcess server = children.start(
                         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()));
                 URI endpoint = URI.create("http://127.0.0.1:" + port);
-                long end = System.nanoTime() + PATIENCE.toNanos();
+                long end = System.nanoTime() + TIMEOUT.toNanos();
                 while (!(health.isEmpty() ? announced(log, endpoint).isPresent() : answers(endpoint, health))) {
                     if (!server.process().isAlive()) {
                         throw new DemoException(name + " did not start: " + ApplianceChild.lastLine(log));
                     }
                     if (System.nanoTime() - end > 0) {
-                        throw new DemoException("%s was not there within %d minutes; its log is %s".formatted(name,
-                                PATIENCE.toMinutes(), log));
+                        throw new DemoException("%s did not start within %d minutes; its log is %s".formatted(name,
+                                TIMEOUT.toMinutes(), log));
                     }
                     TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 }

@@ -63,9 +63,9 @@ record DemoFolder(Path path) {
         return appliance().resolve("credentials");
     }
 
-    /** The chunk files of its volume, see docs/formats/chunk-file.md. */
-    Path chunks() {
-        return appliance().resolve("volume").resolve("chunks");
+    /** The files that the default tour imports. */
+    Path sample() {
+        return path.resolve("sample");
     }
 
     /** The data directory of a site. */
@@ -118,9 +118,8 @@ record DemoFolder(Path path) {
     }
 
     private List<Path> made() {
-        List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), exported(), policy(), recoveryKey(), log(),
-                cloudLog("localstack"),
-                cloudLog("b2_simulator"), cloudLog("azurite"),
+        List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), sample(), exported(), policy(), recoveryKey(),
+                log(), cloudLog("localstack"), cloudLog("b2_simulator"), cloudLog("azurite"),
                 cloudCredentials(), site(FIRST_SITE), siteLog(FIRST_SITE), site(SECOND_SITE), siteLog(SECOND_SITE)));
         for (int number = 1; number <= NODES; number++) {
             made.addAll(List.of(node(number), nodeLog(number)));
@@ -151,8 +150,8 @@ record DemoFolder(Path path) {
                 try {
                     DataDirectory.claim(data).close();
                 } catch (DataDirectoryException e) {
-                    throw new DemoException("the last demo's appliance is still there: " + e.getMessage()
-                            + "; end it, or name another folder with --data", e);
+                    throw new DemoException("the last demo's node is still running: " + e.getMessage()
+                            + "; stop it, or name another folder with --data", e);
                 }
             }
         }

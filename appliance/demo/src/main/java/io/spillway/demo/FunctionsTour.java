@@ -3,7 +3,6 @@ package io.spillway.demo;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -13,33 +12,50 @@ import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 
 import io.spillway.cluster.api.account.CredentialsFile;
-import io.spillway.demo.DemoPolicy.DemoRule;
 import software.amazon.awssdk.core.ResponseBytes;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Deploys the example functions, and fails unless each result is right. */
-record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild appliance, Path examples) {
+record FunctionsTour(Terminal terminal, SingleNode node, Path examples) implements Tour {
     private static final String BUCKET = DemoPolicy.BUCKET;
     private static final int PICTURES = 6;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    void give() throws Exception {
+    @Override
+    public String run() throws Exception {
         Narration narration = terminal.narration();
-        try (S3Client s3 = S3Door.client(appliance.s3Address(),
+        narration.step("Start a node", () -> node.start("--set", "prices.disks=20"));
+        try (S3Client s3 = S3Connection.client(appliance().s3Address(),
                 CredentialsFile.read(terminal.folder().credentials()))) {
             s3.createBucket(request -> request.bucket(BUCKET));
             narration.step("Deploy two functions", () -> {
                 deploy("thumbnail", "created:" + BUCKET + "/inbox/");
                 deploy("tagger", "created:" + BUCKET + "/inbox/");
             });
-            narration.step("Upload pictures and a note over S3; no name reveals which is which", () -> upload(s3));
-            narration.step("Each picture gets a thumbnail and tags", () -> results(s3));
-            narration.step("A policy tiers by tag", () -> tier(s3));
-            narration.step("A third function writes the chargeback report, monthly or on request", () -> report(s3));
-            narration.step("What the functions used", () -> terminal.show("function", "list"));
+            narration.step("Upload pictures and a note, without file extensions", () -> upload(s3));
+            narration.step("Check the thumbnails and tags", () -> results(s3));
+            narration.step("Tier by tag", () -> tier(s3));
+            narration.step("Deploy a function that writes a chargeback report", () -> report(s3));
+            narration.step("Show the usage of each function", () -> terminal.show("function", "list"));
         }
+        return "The functions produced thumbnails, tags and a report, and the tiered pictures are intact.";
+    }
+
+    @Override
+    public ApplianceChild appliance() {
+        return node.appliance();
+    }
+
+    @Override
+    public void printNextSteps() throws DemoException, InterruptedException {
+        appliance().printAddresses(terminal.narration(), terminal.commands());
+    }
+
+    @Override
+    public void close() {
+        node.close();
     }
 
     private void deploy(String name, String trigger, String... options) throws DemoException {
@@ -81,12 +97,10 @@ record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild applianc
                   - name: pictures
                     when: '"kind" in object.tags && tag("kind") == "image"'
                     then: { tier: %s }
-                """.formatted(BUCKET, DemoRule.TARGET);
-        Path file = Files.writeString(terminal.folder().policy(), policy);
-        terminal.narration().command("cat " + terminal.commands().command(file));
-        terminal.narration().line(policy);
-        terminal.show(Stream.concat(Stream.of("target", "add", DemoRule.TARGET), cloud.options().stream()).toArray());
-        terminal.show("policy", "apply", file, "--yes");
+                """.formatted(BUCKET, DemoPolicy.TARGET);
+        terminal.writePolicy(policy);
+        terminal.show(node.cloud().withOptions("target", "add", DemoPolicy.TARGET));
+        terminal.show("policy", "apply", terminal.folder().policy(), "--yes");
         terminal.show("policy", "run", "originals", "--wait");
         terminal.show("object", "search", BUCKET, "file");
         long tiered = list(s3, "").stream().filter(object -> !object.storageClassAsString().equals("STANDARD")).count();
@@ -111,7 +125,7 @@ record FunctionsTour(Terminal terminal, DemoCloud cloud, ApplianceChild applianc
         });
         S3Object report = list(s3, "chargeback/").getFirst();
         terminal.narration()
-                .line("An upload of report-now has produced " + report.key() + ":\n" + get(s3, report).asUtf8String());
+                .line("Uploading report-now triggered the report " + report.key() + ":\n" + get(s3, report).asUtf8String());
     }
 
     private static void put(S3Client s3, String key, RequestBody body) {

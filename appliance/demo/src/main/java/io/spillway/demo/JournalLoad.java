@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 
-import io.spillway.demo.ObjectDoor.MissingObjectException;
-import io.spillway.demo.ObjectDoor.ObjectName;
+import io.spillway.demo.ObjectReader.MissingObjectException;
+import io.spillway.demo.ObjectReader.ObjectName;
 
 /** A client that creates and overwrites objects until the node fails, and notes when each write was acknowledged. */
 final class JournalLoad implements AutoCloseable {
-    /** Above {@link ApplianceChild#INLINE_MAX}, so that a backup of metadata does not hold the bytes. */
+    /** Too large to be stored inline, so that a metadata backup does not hold the bytes. */
     private static final int SIZE = 12 << 10;
     private static final int WRITES_PER_KEY = 3;
     /** How many writes make the load worth comparing. */
@@ -41,7 +41,7 @@ final class JournalLoad implements AutoCloseable {
     }
 
     /** Returns a moment before which some writes were acknowledged. */
-    Instant start(S3Door s3) throws DemoException {
+    Instant start(S3Connection s3) throws DemoException {
         while (acknowledged.size() < WARM_UP) {
             write(s3);
         }
@@ -58,7 +58,7 @@ final class JournalLoad implements AutoCloseable {
         return Instant.now();
     }
 
-    private void write(S3Door s3) throws DemoException {
+    private void write(S3Connection s3) throws DemoException {
         s3.put(name(acknowledged.size()), noise(acknowledged.size()));
         acknowledged.add(Instant.now());
     }
@@ -74,7 +74,7 @@ final class JournalLoad implements AutoCloseable {
     }
 
     /** Each key must hold its last write that was acknowledged before the point, or a later acknowledged one. */
-    String verify(ObjectDoor door, Instant point) throws DemoException, IOException {
+    String verify(ObjectReader reader, Instant point) throws DemoException, IOException {
         int before = (int) acknowledged.stream().takeWhile(point::isAfter).count();
         for (int first = 0; first < before; first += WRITES_PER_KEY) {
             int end = first + WRITES_PER_KEY;
@@ -83,7 +83,7 @@ final class JournalLoad implements AutoCloseable {
                 allowed.add(Fingerprint.of(new ByteArrayInputStream(noise(write)), SIZE));
             }
             try {
-                if (!allowed.contains(door.readWhole(name(first), SIZE))) {
+                if (!allowed.contains(reader.readWhole(name(first), SIZE))) {
                     throw new DemoException(name(first) + " lacks a write from before the recovery point " + point);
                 }
             } catch (MissingObjectException e) {
@@ -91,8 +91,8 @@ final class JournalLoad implements AutoCloseable {
                         name(first) + " was written before the recovery point " + point + ", and is missing", e);
             }
         }
-        return ("%,d writes were acknowledged before the recovery point %s: 0 lost\n"
-                + "%,d came in the %.1f s after it, and were not promised").formatted(before, point,
+        return ("Recovery point: %s\n%,d writes were acknowledged before it: 0 lost\n"
+                + "%,d writes followed in the next %.1f s; protection does not cover them").formatted(point, before,
                         acknowledged.size() - before,
                         Math.max(0, Duration.between(point, acknowledged.getLast()).toMillis()) / 1000.0);
     }

@@ -1,81 +1,61 @@
 package io.spillway.demo;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.RunAnswer;
+import io.spillway.admin.TransferAnswer.Volume;
+import io.spillway.cluster.api.text.DataSize;
 import io.spillway.demo.Administration.MoveCount;
-import io.spillway.demo.DemoPolicy.DemoRule;
-import io.spillway.demo.ObjectDoor.StoredObject;
 
-/** A second run of the policy, in the middle of which the appliance is killed. */
-final class KilledRun {
-    private static final int OBJECTS = 100;
-    private static final long BYTES = 128L << 20;
-    /** So few that no object arrives before the kill, however fast the machine is. */
-    private static final String CALLS_A_SECOND = "1";
-    private static final long POLL_MILLIS = 10;
-    /** From the first planned move to the kill: the pack is on its way then. */
-    private static final long LATER_MILLIS = 700;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+/** Starts a policy run, kills the node in the middle of it, restarts it, and verifies that the run was unfinished. */
+record KilledRun(Terminal terminal, SingleNode node) {
+    private static final Duration POLL = Duration.ofMillis(100);
+    /** One second of the rate limit. */
+    private static final long BYTES_BEFORE_KILL = 512 << 10;
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private final Narration narration;
-    private final CommandText commands;
-    private final DemoFolder folder;
-    private final Instant at;
-
-    KilledRun(Narration narration, CommandText commands, DemoFolder folder, Instant at) {
-        this.narration = narration;
-        this.commands = commands;
-        this.folder = folder;
-        this.at = at;
-    }
-
-    /** Puts objects, has them moved, and kills the appliance meanwhile; answers it started again. */
-    ApplianceChild perform(ApplianceChild appliance, Children children, SourceFiles files, List<StoredObject> objects)
-            throws Exception {
-        String bucket = DemoPolicy.BUCKET + "-again";
-        long before = objects.stream().filter(object -> object.rule() == DemoRule.REST).count();
-        List<StoredObject> stored = appliance.s3().putAll(bucket, files.coldBatch(OBJECTS, BYTES), narration);
-        objects.addAll(stored);
-        narration.line("%,d more objects are in s3://%s".formatted(stored.size(), bucket));
-        pace(appliance, CALLS_A_SECOND);
-        narration.command(
-                commands.spillway("policy", "run", DemoPolicy.NAME, "--at", at, "--data", folder.appliance()));
-        MoveCount caught = middle(appliance.administration());
-        narration.command("kill -9 " + appliance.process().process().pid());
-        appliance.kill();
-        ApplianceChild again = appliance.startAgain(children);
-        narration.line("killed with %d of %d objects moved and %d on their way; started again on the same data"
-                .formatted(caught.moved() - before, stored.size(), caught.open()));
-        pace(again, "none");
-        return again;
-    }
-
-    private void pace(ApplianceChild appliance, String calls) throws UnreachableException, RefusedException {
-        narration.command(commands.spillway("target", "limit", DemoRule.TARGET, "--calls", calls, "--data",
-                folder.appliance()));
-        appliance.administration().pace(DemoRule.TARGET, calls);
-    }
-
-    /** Begins the run and returns when it is in its middle. */
-    private MoveCount middle(Administration administration)
-            throws UnreachableException, RefusedException, DemoException, InterruptedException {
-        RunAnswer run = administration.begin(DemoPolicy.NAME, at);
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (MoveCount.of(run).open() == 0) {
-            if (run.problem() != null || System.nanoTime() - end >= 0) {
-                throw new DemoException("the run planned no moves within " + PATIENCE.toMinutes()
-                        + " minutes; the appliance's log tells why");
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            run = administration.look(run);
+    /** @param due what the run will move */
+    void perform(Volume due) throws Exception {
+        Narration narration = terminal.narration();
+        narration.say("A rate limit keeps the run going long enough to kill it.");
+        // The limit on requests also holds back a run that has only a few bytes to move.
+        limit("512KiB/s", "1");
+        RunAnswer run = terminal.showAndRead(RunAnswer.class, "policy", "run", DemoPolicy.NAME);
+        long moved = awaitProgress(run, Math.clamp(due.bytes() / 2, 1, BYTES_BEFORE_KILL));
+        narration.say("The run has transferred %s of %s.".formatted(new DataSize(moved), new DataSize(due.bytes())));
+        node.appliance().kill(narration);
+        node.start();
+        // The limit has survived the restart, so the journal is still close to its state at the kill.
+        MoveCount moves = countMoves(run);
+        if (moves.released() >= due.objects()) {
+            throw new DemoException("the run had finished before the kill, so the demo has not tested a crash");
         }
-        TimeUnit.MILLISECONDS.sleep(LATER_MILLIS);
-        return MoveCount.of(administration.look(run));
+        narration.say("The kill interrupted the run: the journal shows %,d of %,d moves unfinished."
+                .formatted(due.objects() - moves.released(), due.objects()));
+        limit("none", "none");
+    }
+
+    private void limit(String bandwidth, String calls) throws DemoException {
+        terminal.showQuietly("target", "limit", DemoPolicy.TARGET, "--bandwidth", bandwidth, "--calls", calls);
+    }
+
+    /** Watches bytes rather than moves, because the journal shows nothing of a pack until it has arrived. */
+    private long awaitProgress(RunAnswer run, long bytes) throws Exception {
+        Administration administration = node.appliance().administration();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (administration.movedBytes() < bytes && countMoves(run).moved() == 0) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new DemoException("the run made no progress within %d minutes; see %s"
+                        .formatted(TIMEOUT.toMinutes(), terminal.folder().log()));
+            }
+            Thread.sleep(POLL);
+        }
+        return administration.movedBytes();
+    }
+
+    private MoveCount countMoves(RunAnswer run) throws UnreachableException, RefusedException {
+        return MoveCount.of(node.appliance().administration().look(run));
     }
 }

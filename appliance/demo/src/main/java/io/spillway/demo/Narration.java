@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
+import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.Progress;
 
 /** What the demo prints: numbered steps with their times, the commands that do the same by hand, and progress. */
@@ -60,6 +61,12 @@ final class Narration {
 
     void line(String text) {
         text.lines().forEach(line -> out.println(line.isEmpty() ? "" : INDENT + line));
+        out.flush();
+    }
+
+    /** Prints sentences, wrapped to fit a terminal. */
+    void say(String sentences) {
+        out.print(Paragraph.of(INDENT, sentences));
         out.flush();
     }
 

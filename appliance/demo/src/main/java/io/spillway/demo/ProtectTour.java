@@ -1,119 +1,73 @@
 package io.spillway.demo;
 
-import java.nio.file.Files;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-import io.spillway.admin.AdminClient;
-import io.spillway.admin.ProtectionAnswer;
-import io.spillway.admin.TargetAnswer;
-import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.text.Plural;
-import io.spillway.demo.ApplianceChild.Launch;
-import io.spillway.demo.DemoPolicy.DemoRule;
-import io.spillway.demo.ObjectDoor.MissingObjectException;
-import io.spillway.demo.ObjectDoor.ObjectName;
-import io.spillway.demo.ObjectDoor.StoredObject;
+import io.spillway.demo.ObjectReader.MissingObjectException;
+import io.spillway.demo.ObjectReader.ObjectName;
+import io.spillway.demo.ObjectReader.StoredObject;
+import io.spillway.demo.SourceFiles.Limits;
 
 /**
  * One node and one target outlive a client that destroys files, and then the loss of the node. Each step runs the commands that it
  * prints. The tour fails unless every file is intact, and every write before the published recovery point.
  */
-final class ProtectTour implements AutoCloseable {
+record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) implements Tour {
+    /** Enough files to raise the alarm for mass overwrites, and few enough to be copied in one round. */
+    static final Limits LIMITS = new Limits(120, Limits.DEFAULT.bytes(), Limits.DEFAULT.largest());
     private static final String BUCKET = "documents";
-    /** Enough for a wave, and copied in one round. */
-    static final int MAX_FILES = 120;
-    /** Several rounds, on a machine that does much else. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final Duration POLL = Duration.ofMillis(250);
+    /** The history orders changes by the millisecond, so the attack starts a little later than the rollback time. */
+    private static final Duration PAUSE = Duration.ofMillis(250);
     private static final String POLICY = """
             apiVersion: spillway/v1
             policy: protect
             applies: { account: default, containers: [%s] }
             protect: { target: %s, every: 10s, history: 7d }
-            """.formatted(BUCKET, DemoRule.TARGET);
+            """.formatted(BUCKET, DemoPolicy.TARGET);
 
-    private final Narration narration;
-    private final CommandText commands;
-    private final DemoFolder folder;
-    private final Children children;
-    private final DemoCloud cloud;
-    private final Terminal terminal;
-    private final List<ApplianceChild> started = new ArrayList<>();
-
-    ProtectTour(Narration narration, CommandText commands, DemoFolder folder, Children children, DemoCloud cloud) {
-        this.narration = narration;
-        this.commands = commands;
-        this.folder = folder;
-        this.children = children;
-        this.cloud = cloud;
-        this.terminal = new Terminal(narration, commands, folder);
-    }
-
-    /** Returns the restored appliance. */
-    ApplianceChild give(SourceFiles source) throws Exception {
-        ApplianceChild first = narration.step("Start the appliance", this::start);
-        List<StoredObject> files = narration.step("Put files in a bucket, and protect it",
-                () -> protect(first, source));
+    @Override
+    public String run() throws Exception {
+        Narration narration = terminal.narration();
+        narration.step("Start a node", () -> node.start());
+        List<StoredObject> files = narration.step("Upload files to a bucket, and protect it", this::protect);
         Instant intact = narration.step("Scramble and delete the files, as ransomware would",
-                () -> attack(first.s3(), files));
+                () -> attack(appliance().s3(), files));
         narration.step("Roll the bucket back", () -> {
             terminal.show("bucket", "rollback", BUCKET, "--to", intact, "--yes", "--wait");
-            compare(first.s3(), files);
-            if (first.s3().list(BUCKET).size() != files.size()) {
+            compare(appliance().s3(), files);
+            if (appliance().s3().list(BUCKET).size() != files.size()) {
                 throw new DemoException("the rollback has left objects that the bucket did not have");
             }
         });
         var load = new JournalLoad(BUCKET);
-        Instant point = narration.step("Destroy the node while a client writes", () -> destroy(first, load));
-        ApplianceChild restored = narration.step("Restore on an empty folder, from the target and the recovery key",
-                this::restore);
-        narration.step("Compare up to the recovery point", () -> {
-            compare(restored.s3(), files);
-            narration.line(load.verify(restored.s3(), point));
+        Instant point = narration.step("Destroy the node while a client writes", () -> destroy(load));
+        narration.step("Restore it from the target and the recovery key", node::restore);
+        narration.step("Verify all writes up to the recovery point", () -> {
+            compare(appliance().s3(), files);
+            narration.line(load.verify(appliance().s3(), point));
         });
-        return restored;
+        return "Every write before the recovery point survived.";
     }
 
-    private ApplianceChild start() throws Exception {
-        Launch launch = Launch.on(folder);
-        narration.command(commands.spillway(launch.arguments().toArray()));
-        started.add(ApplianceChild.start(children, launch));
-        return started.getLast();
-    }
-
-    private List<StoredObject> protect(ApplianceChild appliance, SourceFiles source) throws Exception {
-        List<StoredObject> files = appliance.s3().putAll(BUCKET, source.files(), narration);
-        narration.line("%s in s3://%s".formatted(Plural.count(files.size(), "file"), BUCKET));
-        Object[] add = withTarget("target", "add", DemoRule.TARGET, "--encryption", "on", "--json");
-        narration.command(
-                commands.spillway(Stream.concat(Stream.of(add), Stream.of("--data", folder.appliance())).toArray()));
-        Files.writeString(
-                Files.createFile(folder.recoveryKey(),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
-                AdminClient.read(terminal.run(add), TargetAnswer.class).recoveryKey() + "\n");
-        narration.line("The recovery key that it shows is kept in " + commands.shorten(folder.recoveryKey()));
-        Files.writeString(folder.policy(), POLICY);
-        narration.command("cat " + commands.command(folder.policy()));
-        narration.line(POLICY);
-        terminal.show("policy", "apply", folder.policy(), "--yes");
-        await("a history", bucket -> bucket.history() != null);
+    private List<StoredObject> protect() throws Exception {
+        List<StoredObject> files = appliance().s3().putAll(BUCKET, source.files(), terminal.narration());
+        terminal.narration().say("Uploaded %s to s3://%s.".formatted(Plural.count(files.size(), "file"), BUCKET));
+        node.addEncryptedTarget();
+        terminal.writePolicy(POLICY);
+        terminal.show("policy", "apply", terminal.folder().policy(), "--yes");
+        node.awaitProtection(BUCKET, "a history", bucket -> bucket.history() != null);
         return files;
     }
 
     /** Returns the last moment at which all was intact. */
-    private Instant attack(S3Door s3, List<StoredObject> files) throws Exception {
+    private Instant attack(S3Connection s3, List<StoredObject> files) throws Exception {
         Instant intact = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        // The history tells changes apart by the millisecond.
-        Thread.sleep(POLL);
+        Thread.sleep(PAUSE);
         Crowd.each(IntStream.range(0, files.size()).boxed().toList(), number -> {
             if (number % 3 == 0) {
                 s3.delete(files.get(number).name());
@@ -122,70 +76,51 @@ final class ProtectTour implements AutoCloseable {
             }
         });
         s3.put(new ObjectName(BUCKET, "PAY-TO-GET-YOUR-FILES-BACK"), JournalLoad.noise(0));
-        narration.line("A third of the files are deleted, the others hold noise, and there is a ransom note.");
+        terminal.narration().say("A client deleted a third of the files, overwrote the rest, and left a ransom note.");
         terminal.show("bucket", "history", "activity", BUCKET);
         return intact;
     }
 
-    private void compare(S3Door s3, List<StoredObject> files) throws DemoException, InterruptedException {
+    private void compare(S3Connection s3, List<StoredObject> files) throws DemoException, InterruptedException {
         Crowd.each(files, file -> {
             try {
                 if (!s3.readWhole(file.name(), file.size()).equals(file.fingerprint())) {
-                    throw new DemoException(file.name() + " has other bytes than were put");
+                    throw new DemoException(file.name() + " differs from the upload");
                 }
             } catch (MissingObjectException e) {
                 throw new DemoException(file.name() + " is missing", e);
             }
         });
-        narration.line(Plural.count(files.size(), "file") + " read back: 0 lost, 0 changed");
+        terminal.narration().line(Plural.count(files.size(), "file") + " read back: 0 lost, 0 changed");
     }
 
     /** Returns the last recovery point that the node published. */
-    private Instant destroy(ApplianceChild appliance, JournalLoad load) throws Exception {
-        ProtectionAnswer last;
+    private Instant destroy(JournalLoad load) throws Exception {
         try (load) {
-            Instant busy = load.start(appliance.s3());
-            narration.line("The client writes on, until the recovery point has passed some of its writes.");
-            await("a recovery point after " + busy,
+            Instant busy = load.start(appliance().s3());
+            terminal.narration().say("The client keeps writing until a recovery point covers some of its writes.");
+            node.awaitProtection(BUCKET, "a recovery point after " + busy,
                     bucket -> bucket.recoveryPoint() != null && bucket.recoveryPoint().isAfter(busy));
             terminal.show("bucket", "protection", BUCKET);
-            last = protection();
+            Instant point = Objects.requireNonNull(node.protection(BUCKET).recoveryPoint());
             load.requireRunning();
-            narration.command("kill -9 " + appliance.process().process().pid());
-            appliance.kill();
-        }
-        narration.command(commands.command("rm", "-r", folder.appliance()));
-        FileTrees.delete(folder.appliance());
-        return Objects.requireNonNull(last.recoveryPoint());
-    }
-
-    private ApplianceChild restore() throws Exception {
-        terminal.show(withTarget("backup", "restore", "--yes", "--recovery-key", folder.recoveryKey(), "--from",
-                DemoRule.TARGET));
-        return start();
-    }
-
-    private ProtectionAnswer protection() throws Exception {
-        return AdminClient.read(terminal.run("bucket", "protection", BUCKET, "--json"), ProtectionAnswer.class);
-    }
-
-    private void await(String what, Predicate<ProtectionAnswer> reached) throws Exception {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (!reached.test(protection())) {
-            if (System.nanoTime() - end > 0) {
-                throw new DemoException("the bucket did not get %s within %d minutes; the log is %s".formatted(what,
-                        TIMEOUT.toMinutes(), folder.log()));
-            }
-            Thread.sleep(POLL);
+            node.destroy();
+            return point;
         }
     }
 
-    private Object[] withTarget(Object... words) {
-        return Stream.concat(Stream.of(words), cloud.options().stream()).toArray();
+    @Override
+    public ApplianceChild appliance() {
+        return node.appliance();
+    }
+
+    @Override
+    public void printNextSteps() throws DemoException, InterruptedException {
+        appliance().printAddresses(terminal.narration(), terminal.commands());
     }
 
     @Override
     public void close() {
-        started.forEach(ApplianceChild::close);
+        node.close();
     }
 }

@@ -13,20 +13,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.spillway.demo.Fingerprint.Middle;
-import io.spillway.demo.ObjectDoor.MissingObjectException;
-import io.spillway.demo.ObjectDoor.ObjectName;
-import io.spillway.demo.ObjectDoor.Seen;
-import io.spillway.demo.ObjectDoor.StoredObject;
+import io.spillway.demo.ObjectReader.MissingObjectException;
+import io.spillway.demo.ObjectReader.ObjectName;
+import io.spillway.demo.ObjectReader.Seen;
+import io.spillway.demo.ObjectReader.StoredObject;
 
 /** Reads objects back and compares them with what was put. */
 final class ReadBack {
-    /** Enough to see what kind of trouble it is. */
-    private static final int SHOWN = 5;
+    private final ObjectReader reader;
 
-    private final ObjectDoor door;
-
-    ReadBack(ObjectDoor door) {
-        this.door = door;
+    ReadBack(ObjectReader reader) {
+        this.reader = reader;
     }
 
     /** Every object that is not as it was put, and every one that never was. */
@@ -41,27 +38,14 @@ final class ReadBack {
         Set<ObjectName> strangers = new HashSet<>(listed.keySet());
         objects.forEach(object -> strangers.remove(object.name()));
         strangers.forEach(name -> found.add(new Difference(name, Difference.Kind.CHANGED,
-                "it is listed, and was never put")));
+                "it is listed, but was never uploaded")));
         return List.copyOf(found);
-    }
-
-    /** Says that nothing is lost or changed, or fails and names what is. */
-    String verdict(Collection<StoredObject> objects, Consumer<StoredObject> compared)
-            throws DemoException, InterruptedException {
-        List<Difference> differences = differences(objects, compared);
-        long lost = differences.stream().filter(one -> one.kind() == Difference.Kind.LOST).count();
-        String sums = "%,d objects, %d lost, %d changed".formatted(objects.size(), lost, differences.size() - lost);
-        if (!differences.isEmpty()) {
-            throw new DemoException(sums + ": "
-                    + differences.stream().limit(SHOWN).map(Difference::toString).collect(Collectors.joining("; ")));
-        }
-        return sums;
     }
 
     private Map<ObjectName, Seen> listed(Collection<StoredObject> objects) throws DemoException {
         Map<ObjectName, Seen> listed = new HashMap<>();
         for (String bucket : objects.stream().map(object -> object.name().bucket()).collect(Collectors.toSet())) {
-            listed.putAll(door.list(bucket));
+            listed.putAll(reader.list(bucket));
         }
         return listed;
     }
@@ -71,18 +55,18 @@ final class ReadBack {
             return lost(object, "it is not listed");
         }
         try {
-            Seen head = door.head(object.name());
+            Seen head = reader.head(object.name());
             if (!agrees(object, listed.get()) || !agrees(object, head)) {
-                return changed(object, "size and ETag were %d and %s, listed are %s, HEAD says %s".formatted(
+                return changed(object, "size and ETag were %d and %s, but the listing has %s and HEAD %s".formatted(
                         object.size(), object.etag(), listed.get(), head));
             }
-            if (!door.readWhole(object.name(), object.size()).equals(object.fingerprint())) {
-                return changed(object, "the bytes of a GET are not those that were put");
+            if (!reader.readWhole(object.name(), object.size()).equals(object.fingerprint())) {
+                return changed(object, "GET returned different bytes");
             }
             Optional<Middle> middle = Middle.of(object.size());
             if (middle.isPresent()
-                    && !door.readRange(object.name(), middle.get()).equals(object.fingerprint().middle())) {
-                return changed(object, "bytes %d to %d are not those that were put".formatted(middle.get().first(),
+                    && !reader.readRange(object.name(), middle.get()).equals(object.fingerprint().middle())) {
+                return changed(object, "bytes %d to %d differ from the upload".formatted(middle.get().first(),
                         middle.get().last()));
             }
             return Optional.empty();

@@ -26,16 +26,16 @@ final class SixNodes extends ClusterTour {
     private final AtomicLong longestWait = new AtomicLong();
     private volatile boolean stopped;
 
-    SixNodes(Narration narration, CommandText commands, DemoFolder folder, Children children) {
-        super(narration, commands, folder, children);
+    SixNodes(Terminal terminal, Children children, SourceFiles files) {
+        super(terminal, children, files);
     }
 
     @Override
-    void give(SourceFiles files) throws Exception {
+    public String run() throws Exception {
         // The largest of the small files, so that objects have chunks to lose.
         List<SourceFile> batch = files.batch(files.files().size(), BYTES).reversed().stream().limit(OBJECTS).toList();
-        narration.step("Start three nodes, and put files into six buckets", () -> {
-            S3Door s3 = start(List.of()).s3();
+        narration.step("Start three nodes, and upload files to six buckets", () -> {
+            S3Connection s3 = start(List.of()).s3();
             join("invite");
             join("invite");
             for (int i = 0; i < NODES; i++) {
@@ -44,26 +44,27 @@ final class SixNodes extends ClusterTour {
             }
             showGroups(1);
         });
-        S3Door door = nodes.getFirst().s3();
-        FutureTask<Integer> load = new FutureTask<>(() -> write(door, batch));
+        S3Connection client = nodes.getFirst().s3();
+        FutureTask<Integer> load = new FutureTask<>(() -> write(client, batch));
         Thread.startVirtualThread(load);
         try {
             narration.step("Add three nodes while a client writes", this::grow);
-            narration.step("Spread the buckets' metadata over the new groups", this::rebalance);
-            narration.step("Lose node 3 for good", this::lose);
+            narration.step("Rebalance bucket metadata across the new Raft groups", this::rebalance);
+            narration.step("Lose node 3 permanently", this::lose);
         } finally {
             stopped = true;
         }
-        narration.line("the client wrote %,d objects meanwhile, and none failed".formatted(load.get()));
+        narration.line("The client wrote %,d objects meanwhile, and no write failed.".formatted(load.get()));
         narration.step("Read every object on every node", () -> compare("five"));
+        return "Every acknowledged write survived the expansion and the loss of a node.";
     }
 
-    private int write(S3Door door, List<SourceFile> batch) throws DemoException, InterruptedException {
+    private int write(S3Connection client, List<SourceFile> batch) throws DemoException, InterruptedException {
         int count = 0;
         for (; !stopped; count++) {
             long begun = System.nanoTime();
             acknowledged.add(
-                    door.put(buckets.get(count % NODES), batch.get(count % batch.size()).under("load-" + count + "/")));
+                    client.put(buckets.get(count % NODES), batch.get(count % batch.size()).under("load-" + count + "/")));
             longestWait.accumulateAndGet(System.nanoTime() - begun, Math::max);
             Thread.sleep(BETWEEN_WRITES);
         }
@@ -86,22 +87,21 @@ final class SixNodes extends ClusterTour {
     private void lose() throws Exception {
         RepairAnswer _ = awaitCopies(Instant.now());
         String lost = nodeAt(addresses.get(2));
-        narration.command("kill -9 " + nodes.get(2).process().process().pid());
-        nodes.get(2).kill();
+        nodes.get(2).kill(narration);
         narration.command(commands.spillway(words("remove", lost)));
         nodes.getFirst().administration().removeNode(lost);
         showGroups(NODES + 1);
-        narration.line("%,d chunks were rebuilt".formatted(awaitCopies(Instant.now()).made()));
+        narration.line("%,d chunks were rebuilt.".formatted(awaitCopies(Instant.now()).made()));
     }
 
     /** Waits until there are so many groups, and all are at rest. */
     private void showGroups(int count) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         GroupsAnswer answer = nodes.getFirst().administration().groups();
         while (answer.pendingMoves() > 0
                 || answer.groups().stream().filter(group -> group.state().equals("healthy")).count() < count) {
             if (System.nanoTime() - deadline > 0) {
-                throw new DemoException("the groups are not healthy after " + PATIENCE + ": " + answer);
+                throw new DemoException("the Raft groups did not become healthy in time: " + answer);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             answer = nodes.getFirst().administration().groups();
@@ -114,7 +114,7 @@ final class SixNodes extends ClusterTour {
                                 .collect(Collectors.joining(" "))));
         narration.line(table.toString());
         if (longestWait.get() > 0) {
-            narration.line("the slowest PUT took %.1f s".formatted(longestWait.getAndSet(0) / 1e9));
+            narration.line("The slowest PUT took %.1f s.".formatted(longestWait.getAndSet(0) / 1e9));
         }
     }
 }

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.datadirectory.DataDirectory;
-import io.spillway.demo.DemoPolicy.DemoRule;
 
 /**
  * The files that a demo takes in, and what it leaves out.
@@ -26,7 +25,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
     /** What a build leaves behind, in Maven's name for it. */
     private static final String BUILD_FOLDER = "target";
     /** The project's own libraries: real files of some size, which a source tree lacks. */
-    private static final Path LIBRARIES = Path.of("appliance", "target", "spillway", "lib");
+    static final Path LIBRARIES = Path.of("appliance", "target", "spillway", "lib");
     private static final String LIBRARIES_PREFIX = "libraries/";
 
     SourceFiles {
@@ -36,8 +35,8 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
 
     /** Why a file or folder is left out. */
     enum Reason {
-        HIDDEN("hidden"), BUILT("build folders"), DATA("data of an appliance or a demo"), LINK(
-                "links and special files"), LARGE("too large"), LONG("with too long a name"), UNREADABLE("unreadable");
+        HIDDEN("hidden"), BUILT("build folders"), DATA("data directories"), LINK(
+                "links and special files"), LARGE("too large"), LONG("with overlong names"), UNREADABLE("unreadable");
 
         private final String text;
 
@@ -56,14 +55,14 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
 
         @Override
         public String toString() {
-            return "%,d files, %s in all, %s each".formatted(files, new DataSize(bytes), new DataSize(largest));
+            return "%,d files, %s in total, %s per file".formatted(files, new DataSize(bytes), new DataSize(largest));
         }
     }
 
     /** The files under a folder, in the order of their names, as far as the limits go. */
     static SourceFiles under(Path root, Limits limits) throws DemoException {
         if (!Files.isDirectory(root)) {
-            throw new DemoException("there is no folder " + root + " to take files from; name one with --from");
+            throw new DemoException(root + " is not a folder; name another with --from");
         }
         Walk walk = new Walk(limits);
         walk.folder(root, "");
@@ -77,23 +76,14 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
     String leftOutText(Limits limits) {
         String reasons = leftOut.entrySet().stream().sorted(Map.Entry.comparingByKey())
                 .map(entry -> entry.getValue() + " " + entry.getKey().text).collect(Collectors.joining(", "));
-        String rest = full ? "all behind the demo's limit (" + limits + ")" : "";
+        String rest = full ? "the remaining files (the limit is " + limits + ")" : "";
         String both = reasons.isEmpty() || rest.isEmpty() ? reasons + rest : reasons + ", " + rest;
         return both.isEmpty() ? "nothing" : both;
     }
 
-    /** So many files that move, the smallest first; where there are not so many they come several times. */
-    List<SourceFile> coldBatch(int objects, long most) {
-        return batch(files.stream().filter(file -> file.rule() == DemoRule.REST).toList(), objects, most);
-    }
-
-    /** The same of all files. */
+    /** Returns up to so many files and bytes, smallest first. Files repeat under other keys if there are too few. */
     List<SourceFile> batch(int objects, long most) {
-        return batch(files, objects, most);
-    }
-
-    private static List<SourceFile> batch(List<SourceFile> from, int objects, long most) {
-        List<SourceFile> sorted = from.stream().sorted(Comparator.comparingLong(SourceFile::size)).toList();
+        List<SourceFile> sorted = files.stream().sorted(Comparator.comparingLong(SourceFile::size)).toList();
         List<SourceFile> batch = new ArrayList<>();
         long sum = 0;
         for (int i = 0; i < objects; i++) {
@@ -186,10 +176,6 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
 
     /** A file that the demo takes in, and the key that it gets. */
     record SourceFile(Path path, String key, long size) {
-        DemoRule rule() {
-            return DemoRule.of(key, size);
-        }
-
         SourceFile under(String prefix) {
             return new SourceFile(path, prefix + key, size);
         }

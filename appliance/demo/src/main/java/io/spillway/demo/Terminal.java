@@ -1,14 +1,18 @@
 package io.spillway.demo;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.appliance.command.SpillwayCommand;
 
-/** Runs commands against one of the demo's appliances. */
+/** Runs commands against one of the demo's nodes. They run in this process, which saves a JVM start for each. */
 record Terminal(Narration narration, CommandText commands, DemoFolder folder, Path data) {
     /** The exit code of a command that has listed what it could not do. */
     private static final int PARTLY = 4;
@@ -17,9 +21,23 @@ record Terminal(Narration narration, CommandText commands, DemoFolder folder, Pa
         this(narration, commands, folder, folder.appliance());
     }
 
+    /** Prints the variable that lets the commands for the standalone node omit {@code --data}. */
+    void printDataVariable() {
+        narration.command("export SPILLWAY_DATA=" + commands.command(data));
+    }
+
+    private void print(Object... words) {
+        narration.command(commands.spillway(data.equals(folder.appliance()) ? words : withData(words)));
+    }
+
+    /** Prints a comment and a command that can be pasted into another shell. */
+    void suggest(String comment, Object... words) {
+        narration.line("\n# " + comment + "\n" + commands.spillway(withData(words)));
+    }
+
     /** Prints the command and its output. */
     void show(Object... words) throws DemoException {
-        narration.command(commands.spillway(withData(words).toArray()));
+        print(words);
         execute(new StringWriter() {
             // A command flushes its plan before it starts to copy.
             @Override
@@ -30,22 +48,44 @@ record Terminal(Narration narration, CommandText commands, DemoFolder folder, Pa
         }, words);
     }
 
+    /** Prints the command and its errors, but not its output. */
+    void showQuietly(Object... words) throws DemoException {
+        print(words);
+        execute(new StringWriter(), words);
+    }
+
+    /** Prints the command, and returns its JSON answer for the tour to summarize. */
+    <T> T showAndRead(Class<T> answer, Object... words) throws DemoException, RefusedException {
+        print(words);
+        return AdminClient.read(run(Stream.concat(Stream.of(words), Stream.of("--json")).toArray()), answer);
+    }
+
     String run(Object... words) throws DemoException {
         StringWriter out = new StringWriter();
         execute(out, words);
         return out.toString();
     }
 
+    void writePolicy(String text) throws IOException {
+        narration.command("cat " + commands.command(Files.writeString(folder.policy(), text)));
+        narration.line(text);
+    }
+
+    void appendToPolicy(String line) throws IOException {
+        narration.command(commands.command("echo", line) + " >> " + commands.command(folder.policy()));
+        Files.writeString(folder.policy(), line + "\n", StandardOpenOption.APPEND);
+    }
+
     private void execute(StringWriter out, Object... words) throws DemoException {
         int code = SpillwayCommand.run(new PrintWriter(out), narration.err(),
-                withData(words).stream().map(Object::toString).toArray(String[]::new));
+                Stream.of(withData(words)).map(Object::toString).toArray(String[]::new));
         out.flush();
         if (code != 0 && code != PARTLY) {
-            throw new DemoException("the command " + words[0] + " ended with exit code " + code);
+            throw new DemoException("the command " + words[0] + " " + words[1] + " failed with exit code " + code);
         }
     }
 
-    private List<Object> withData(Object... words) {
-        return Stream.concat(Stream.of(words), Stream.of("--data", data)).toList();
+    private Object[] withData(Object... words) {
+        return Stream.concat(Stream.of(words), Stream.of("--data", data)).toArray();
     }
 }

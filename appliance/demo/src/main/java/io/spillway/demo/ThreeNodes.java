@@ -13,8 +13,7 @@ import io.spillway.admin.RunAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.demo.Administration.MoveCount;
-import io.spillway.demo.DemoPolicy.DemoRule;
-import io.spillway.demo.ObjectDoor.StoredObject;
+import io.spillway.demo.ObjectReader.StoredObject;
 import io.spillway.demo.SourceFiles.SourceFile;
 
 /**
@@ -27,51 +26,54 @@ final class ThreeNodes extends ClusterTour {
     private static final long BYTES = 64L << 20;
     private static final int BEFORE_THE_KILL = OBJECTS / 8;
     private static final Duration A_MONTH = Duration.ofDays(31);
+    private static final DemoPolicy POLICY = new DemoPolicy("old files",
+            "object.age > days(30) && object.size >= 4*KiB && object.extension != \"md\"");
 
-    ThreeNodes(Narration narration, CommandText commands, DemoFolder folder, Children children) {
-        super(narration, commands, folder, children);
+    ThreeNodes(Terminal terminal, Children children, SourceFiles files) {
+        super(terminal, children, files);
     }
 
     @Override
-    void give(SourceFiles files) throws Exception {
-        narration.step("Start one node, and put files in", () -> {
+    public String run() throws Exception {
+        narration.step("Start one node, and upload files", () -> {
             start(List.of());
             List<StoredObject> stored = nodes.getFirst().s3().putAll(BUCKET, files.files(), narration);
             acknowledged.addAll(stored);
-            narration.line("%,d objects with %s are on one node".formatted(stored.size(),
+            narration.line("Uploaded %,d objects (%s).".formatted(stored.size(),
                     new DataSize(stored.stream().mapToLong(StoredObject::size).sum())));
             return stored;
         });
-        narration.step("Have two more nodes join", () -> {
+        narration.step("Join two more nodes", () -> {
             join("invite");
             join("invite");
             RepairAnswer repair = awaitCopies(Instant.now());
-            narration.line("there are three nodes, and %,d copies were made, so that each object is on two".formatted(
+            narration.line("The cluster made %,d copies, so every object is now on two nodes.".formatted(
                     repair.made()));
             return repair;
         });
-        narration.step("Put in more at node 2, move objects to a folder, and kill node 1 in the middle, which leads",
+        narration.step("Kill the leader, node 1, during uploads and tiering",
                 () -> lose(files.batch(OBJECTS, BYTES)));
-        narration.step("Start node 1 again, and lose node 3 with its disk", this::replace);
+        narration.step("Restart node 1, then lose node 3 with its disk and replace it", this::replace);
         narration.step("Read every file on every node", () -> compare("three"));
+        return "Every acknowledged write survived a leader failover and the loss of a node.";
     }
 
     private boolean lose(List<SourceFile> batch) throws Exception {
         RunAnswer moves = move();
-        ApplianceChild door = nodes.get(1);
+        ApplianceChild survivor = nodes.get(1);
         CountDownLatch enough = new CountDownLatch(Math.min(BEFORE_THE_KILL, batch.size() / 2));
         AtomicLong longest = new AtomicLong();
         CompletableFuture<Boolean> load = CompletableFuture.supplyAsync(() -> {
             try {
                 Crowd.each(batch, file -> {
                     long begun = System.nanoTime();
-                    acknowledged.add(door.s3().put(BUCKET, file.under("later/")));
+                    acknowledged.add(survivor.s3().put(BUCKET, file.under("later/")));
                     longest.accumulateAndGet(System.nanoTime() - begun, Math::max);
                     enough.countDown();
                 });
                 return true;
             } catch (DemoException | InterruptedException e) {
-                throw new IllegalStateException("a client was refused: " + e.getMessage(), e);
+                throw new IllegalStateException("an upload failed: " + e.getMessage(), e);
             }
         }, Thread::startVirtualThread);
         while (!enough.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -79,35 +81,34 @@ final class ThreeNodes extends ClusterTour {
                 return load.get();
             }
         }
-        narration.command("kill -9 " + nodes.getFirst().process().process().pid());
-        nodes.getFirst().kill();
+        nodes.getFirst().kill(narration);
         boolean all = load.get();
-        narration.line("all %,d files were acknowledged; the longest wait was %.1f s".formatted(batch.size(),
+        narration.line("All %,d uploads succeeded; the slowest took %.1f s.".formatted(batch.size(),
                 longest.get() / 1e9));
-        narration.line("another node has moved what was left: %,d objects are in the folder"
-                .formatted(awaitMoves(door, moves)));
+        narration.line("The run finished under the new leader: %,d objects are tiered."
+                .formatted(awaitMoves(survivor, moves)));
         return all;
     }
 
     /** Begins to move what is larger than 4 KiB, as if a month had passed. */
     private RunAnswer move() throws Exception {
         Administration leader = nodes.getFirst().administration();
-        TargetAnswer _ = leader.addTarget(DemoRule.TARGET, DemoCloud.inFolder(folder));
-        leader.apply(leader.plan(DemoPolicy.text()));
+        TargetAnswer _ = leader.addTarget(DemoPolicy.TARGET, DemoCloud.inFolder(folder));
+        leader.apply(leader.plan(POLICY.text()));
         return leader.begin(DemoPolicy.NAME, Instant.now().plus(A_MONTH));
     }
 
     /** Answers how many objects have moved when none is left. */
-    private static long awaitMoves(ApplianceChild door, RunAnswer begun) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+    private static long awaitMoves(ApplianceChild survivor, RunAnswer begun) throws Exception {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            RunAnswer run = door.administration().look(begun);
+            RunAnswer run = survivor.administration().look(begun);
             MoveCount moves = MoveCount.of(run);
             if (!run.isOpen() && moves.open() == 0 && moves.moved() > 0) {
                 return moves.moved();
             }
             if (System.nanoTime() - end > 0) {
-                throw new DemoException("objects still wait for their move after " + PATIENCE + ": " + run);
+                throw new DemoException("the policy run did not finish in time: " + run);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -117,12 +118,11 @@ final class ThreeNodes extends ClusterTour {
         narration.command(commands.spillway("serve", "--data", folder.node(1)));
         nodes.set(0, nodes.getFirst().startAgain(children));
         String lost = nodeAt(addresses.get(2));
-        narration.command("kill -9 " + nodes.get(2).process().process().pid());
-        nodes.get(2).kill();
+        nodes.get(2).kill(narration);
         Instant begun = Instant.now();
         join("replace", lost);
         RepairAnswer repair = awaitCopies(Instant.now());
-        narration.line("node 4 has taken its place, and %,d copies were rebuilt, in %.1f s".formatted(repair.made(),
+        narration.line("Node 4 replaced node 3, and %,d copies were rebuilt in %.1f s.".formatted(repair.made(),
                 Duration.between(begun, Instant.now()).toMillis() / 1e3));
         return repair;
     }

@@ -26,9 +26,8 @@ import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.demo.ApplianceChild.Launch;
-import io.spillway.demo.Children.ChildProcess;
-import io.spillway.demo.ObjectDoor.ObjectName;
-import io.spillway.demo.ObjectDoor.StoredObject;
+import io.spillway.demo.ObjectReader.ObjectName;
+import io.spillway.demo.ObjectReader.StoredObject;
 import io.spillway.demo.ReadBack.Difference;
 import io.spillway.demo.SourceFiles.SourceFile;
 
@@ -36,7 +35,7 @@ import io.spillway.demo.SourceFiles.SourceFile;
  * The tour of two sites. The first one is killed in the middle of a load, the second one takes the writes, and the first one comes
  * back. Each file that was acknowledged is looked for.
  */
-final class TwoSites implements AutoCloseable {
+final class TwoSites implements Tour {
     private static final String PARIS = DemoFolder.FIRST_SITE;
     private static final String LYON = DemoFolder.SECOND_SITE;
     private static final int PARIS_PORT = 9320;
@@ -49,13 +48,14 @@ final class TwoSites implements AutoCloseable {
     private static final int ACKNOWLEDGED = OBJECTS / 8;
     private static final long POLL_MILLIS = 50;
     /** What takes seconds may take minutes on a machine that does much else. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final int SHOWN = 5;
 
     private final Narration narration;
     private final CommandText commands;
     private final DemoFolder folder;
     private final Children children;
+    private final SourceFiles files;
     private final ApplianceChild lyon;
     private ApplianceChild paris;
     /** What was acknowledged, and when. */
@@ -63,25 +63,24 @@ final class TwoSites implements AutoCloseable {
     /** What was on its way when the first site was killed: it may be there, and may not. */
     private final Set<ObjectName> unanswered = ConcurrentHashMap.newKeySet();
 
-    private TwoSites(Narration narration, CommandText commands, DemoFolder folder, Children children,
-            ApplianceChild paris, ApplianceChild lyon) {
-        this.narration = narration;
-        this.commands = commands;
-        this.folder = folder;
+    private TwoSites(Terminal terminal, Children children, SourceFiles files, List<ApplianceChild> sites) {
+        this.narration = terminal.narration();
+        this.commands = terminal.commands();
+        this.folder = terminal.folder();
         this.children = children;
-        this.paris = paris;
-        this.lyon = lyon;
+        this.files = files;
+        this.paris = sites.getFirst();
+        this.lyon = sites.getLast();
     }
 
-    static TwoSites start(Narration narration, CommandText commands, DemoFolder folder, Children children)
-            throws Exception {
-        List<ApplianceChild> sites = startSites(narration, commands, folder, children);
-        return new TwoSites(narration, commands, folder, children, sites.getFirst(), sites.getLast());
+    static TwoSites start(Terminal terminal, Children children, SourceFiles files) throws Exception {
+        return new TwoSites(terminal, children, files,
+                startSites(terminal.narration(), terminal.commands(), terminal.folder(), children));
     }
 
     static List<ApplianceChild> startSites(Narration narration, CommandText commands, DemoFolder folder,
             Children children) throws Exception {
-        return narration.step("Start two appliances, which stand for two sites", () -> {
+        return narration.step("Start two sites, paris and lyon", () -> {
             // A site that follows has the keys of the other one.
             Path credentials = folder.site(PARIS).resolve("credentials");
             List<Launch> launches = List.of(
@@ -92,15 +91,17 @@ final class TwoSites implements AutoCloseable {
         });
     }
 
-    void give(SourceFiles files) throws Exception {
-        narration.step("Have lyon follow paris", this::pair);
-        narration.step("Put files in at paris, and wait until lyon has them", () -> fill(files.files()));
-        Instant killed = narration.step("Put in more, and kill paris in the middle",
+    @Override
+    public String run() throws Exception {
+        narration.step("Replicate paris to lyon", this::pair);
+        narration.step("Upload files to paris, and wait until lyon has them", () -> fill(files.files()));
+        Instant killed = narration.step("Kill paris during further uploads",
                 () -> lose(files.batch(OBJECTS, BYTES)));
-        SiteAnswer known = narration.step("Have lyon take the writes", () -> promote(killed, files.files().getFirst()));
-        Set<StoredObject> missing = narration.step("Look at lyon for every file that paris had acknowledged",
+        SiteAnswer known = narration.step("Fail over to lyon", () -> promote(killed, files.files().getFirst()));
+        Set<StoredObject> missing = narration.step("Check lyon for every write that paris acknowledged",
                 () -> compare(known, killed));
-        narration.step("Start paris again: it follows now", () -> comeBack(missing));
+        narration.step("Restart paris, which becomes the secondary", () -> comeBack(missing));
+        return "Every acknowledged write is intact on at least one site.";
     }
 
     private void pair() throws UnreachableException, RefusedException {
@@ -118,7 +119,7 @@ final class TwoSites implements AutoCloseable {
         stored.forEach(object -> acknowledged.put(object, last));
         narration.command(spillway(PARIS, "site", "status"));
         awaitEverything(paris, last, 0);
-        narration.line("%,d objects with %s are at both, %s after the last one was put".formatted(stored.size(),
+        narration.line("Both sites have %,d objects (%s), %s after the last upload.".formatted(stored.size(),
                 new DataSize(stored.stream().mapToLong(StoredObject::size).sum()), since(last)));
     }
 
@@ -128,12 +129,12 @@ final class TwoSites implements AutoCloseable {
      * @param late so many objects may lack their bytes
      */
     static void awaitEverything(ApplianceChild primary, Instant before, int late) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         SiteAnswer site = primary.administration().site();
         while (site.complete() == null || !site.complete().isAfter(before) || site.buckets().isEmpty()
                 || !site.buckets().stream().allMatch(bucket -> bucket.whole() && bucket.late() <= late)) {
             if (System.nanoTime() - end > 0) {
-                throw new DemoException("site " + site.name() + " does not get everything: it is complete up to "
+                throw new DemoException("site " + site.name() + " did not finish replicating: its recovery point is "
                         + site.complete() + (site.problem() == null ? "" : ", and " + site.problem()));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -163,15 +164,14 @@ final class TwoSites implements AutoCloseable {
         }, Thread::startVirtualThread);
         while (!enough.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
             if (load.isDone()) {
-                throw load.get().orElseGet(() -> new DemoException("all files were put before the kill"));
+                throw load.get().orElseGet(() -> new DemoException("all uploads finished before the kill"));
             }
         }
-        narration.command("kill -9 " + paris.process().process().pid());
-        paris.kill();
+        paris.kill(narration);
         Instant killed = Instant.now();
         Optional<Exception> _ = load.get();
         acknowledged.putAll(answered);
-        narration.line("killed with %,d of %,d more files acknowledged".formatted(answered.size(), batch.size()));
+        narration.line("Paris had acknowledged %,d of %,d uploads when it was killed.".formatted(answered.size(), batch.size()));
         return killed;
     }
 
@@ -181,14 +181,14 @@ final class TwoSites implements AutoCloseable {
         SiteAnswer known = chosen();
         StoredObject first = lyon.s3().put(BUCKET, file.under("at-lyon/"));
         acknowledged.put(first, Instant.now());
-        narration.line("lyon took its first write %s after the kill. It had waited for a sign of paris".formatted(
+        narration.say("Lyon accepted its first write %s after the kill (RTO).".formatted(
                 since(killed)));
         return known;
     }
 
     /** A site that was heard a moment ago is not believed to be lost. */
     private SiteAnswer chosen() throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             SiteAnswer known = lyon.administration().site();
             try {
@@ -230,14 +230,14 @@ final class TwoSites implements AutoCloseable {
             }
         }
         if (!broken.isEmpty()) {
-            throw new DemoException("lyon was complete up to %s, and yet %d objects are not as they were put: %s"
+            throw new DemoException("lyon's recovery point was %s, but %d objects are missing or changed: %s"
                     .formatted(complete, broken.size(),
                             broken.stream().limit(SHOWN).map(Difference::toString).collect(Collectors.joining("; "))));
         }
         narration.line("%,d objects, %d missing, 0 changed".formatted(acknowledged.size(), missing.size()));
-        narration.line("lyon had said that it is complete up to %s, %s before the kill%s".formatted(
+        narration.say("Lyon's recovery point was %s, %s before the kill (RPO).%s".formatted(
                 complete.truncatedTo(ChronoUnit.MILLIS), seconds(Duration.between(complete, killed)),
-                missing.isEmpty() ? "" : "; what is missing was put after that"));
+                missing.isEmpty() ? "" : " The missing objects had not finished replicating."));
         return missing;
     }
 
@@ -254,9 +254,9 @@ final class TwoSites implements AutoCloseable {
         // What had begun to come to lyon when paris was killed is whole at paris alone, and stays there.
         long late = proof.buckets().stream().mapToLong(ProvenAnswer::late).sum();
         if (late > missing.size()) {
-            throw new DemoException("the sites do not hold the same: " + proof);
+            throw new DemoException("the sites differ: " + proof);
         }
-        narration.line("both sites hold the same: %,d versions with %s".formatted(
+        narration.line("Both sites hold the same %,d versions (%s).".formatted(
                 proof.buckets().stream().mapToLong(ProvenAnswer::slots).sum() - late,
                 new DataSize(proof.buckets().stream().mapToLong(ProvenAnswer::bytes).sum())));
         narration.command(spillway(PARIS, "site", "left-behind", "list", BUCKET));
@@ -267,33 +267,27 @@ final class TwoSites implements AutoCloseable {
         List<Difference> lost = new ReadBack(paris.s3()).differences(inPlace.values(), _ -> {}).stream()
                 .filter(difference -> inPlace.containsKey(difference.object())).toList();
         if (!lost.isEmpty()) {
-            throw new DemoException("paris alone had these files, and has not kept them: " + lost);
+            throw new DemoException("paris has lost writes that were never replicated: " + lost);
         }
         narration.line(missing.isEmpty()
-                ? "paris had acknowledged nothing that lyon lacks"
-                : "the %,d files that lyon lacks are kept at paris, for a person to decide".formatted(missing.size()));
+                ? "Lyon has every write that paris acknowledged."
+                : "Paris keeps the %,d unreplicated files for an operator to review.".formatted(missing.size()));
     }
 
-    /** The last words before the demo only stays up. */
-    void sayWhatToTry() throws DemoException, InterruptedException {
-        narration.line("""
-
-                clients write at lyon, and can read at both
-
-                        web pages                S3
-                paris   %s   %s
-                lyon    %s   %s
-
-                Now try it yourself, in another terminal:
-                """.formatted(paris.pages(), paris.s3Address(), lyon.pages(), lyon.s3Address()));
+    @Override
+    public void printNextSteps() throws DemoException, InterruptedException {
+        narration.line("\nLyon is the primary:");
+        lyon.printAddresses(narration, commands);
+        narration.line("\nParis is the secondary, and serves reads:");
+        paris.printAddresses(narration, commands);
+        narration.line("\nTry these in another terminal:");
         narration.command(spillway(LYON, "site", "status"));
         narration.command(spillway(PARIS, "site", "promote"));
-        narration.line("\nBoth stay up until Ctrl-C.");
     }
 
-    /** The site that clients write to at the end. */
-    ChildProcess primary() {
-        return lyon.process();
+    @Override
+    public ApplianceChild appliance() {
+        return lyon;
     }
 
     private String spillway(String site, Object... arguments) {

@@ -29,6 +29,14 @@ class CommandTextTest {
     }
 
     @Test
+    void aLongCommandContinuesBeforeAnOptionAndNeverInsideQuotes() {
+        String name = "a --b ".repeat(11);
+
+        assertThat(new CommandText(HERE, Optional.empty()).command("ls", name, "--sort", "size", "--all"))
+                .isEqualTo("ls '" + name + "' \\\n    --sort size --all");
+    }
+
+    @Test
     void whatAShellWouldTakeApartIsQuoted() {
         assertThat(new CommandText(HERE, Optional.empty()).command("aws", "s3://demo/it's here (1).jpg"))
                 .isEqualTo("aws 's3://demo/it'\\''s here (1).jpg'");

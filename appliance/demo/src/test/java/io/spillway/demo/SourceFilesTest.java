@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
-import io.spillway.demo.DemoPolicy.DemoRule;
 import io.spillway.demo.SourceFiles.Limits;
 import io.spillway.demo.SourceFiles.Reason;
 import io.spillway.demo.SourceFiles.SourceFile;
@@ -21,7 +20,7 @@ class SourceFilesTest {
     private static final Limits ROOMY = new Limits(100, 1_000, 100);
 
     private static final SourceFiles FILES = new SourceFiles(
-            List.of(file("large.jar", 9_000), file("small", 10), file("text.md", 8_000), file("a.jar", 5_000)),
+            List.of(file("large.jar", 9_000), file("a.jar", 5_000)),
             Map.of(), false);
 
     @TempDir
@@ -53,7 +52,7 @@ class SourceFilesTest {
         assertThat(keys(found)).containsExactly("kept");
         assertThat(found.leftOut()).containsOnly(entry(Reason.HIDDEN, 2), entry(Reason.BUILT, 1),
                 entry(Reason.DATA, 2), entry(Reason.LINK, 1), entry(Reason.LARGE, 1));
-        assertThat(found.leftOutText(ROOMY)).isEqualTo("2 hidden, 1 build folders, 2 data of an appliance or a demo, "
+        assertThat(found.leftOutText(ROOMY)).isEqualTo("2 hidden, 1 build folders, 2 data directories, "
                 + "1 links and special files, 1 too large");
     }
 
@@ -79,7 +78,7 @@ class SourceFilesTest {
         assertThat(keys(byNumber)).containsExactly("file-0", "file-1", "file-2");
         assertThat(byNumber.full()).isTrue();
         assertThat(keys(byBytes)).containsExactly("file-0", "file-1");
-        assertThat(byBytes.leftOutText(ROOMY)).contains("all behind the demo's limit (100 files, 1000 B in all");
+        assertThat(byBytes.leftOutText(ROOMY)).contains("the remaining files (the limit is 100 files, 1000 B in total");
         assertThat(all.files()).hasSize(5);
         assertThat(all.full()).isFalse();
         assertThat(all.leftOutText(ROOMY)).isEqualTo("nothing");
@@ -92,24 +91,23 @@ class SourceFilesTest {
     }
 
     @Test
-    void aBatchHasFilesThatMoveAndBeginsWithTheSmallest() {
-        assertThat(FILES.coldBatch(2, 1 << 20)).extracting(SourceFile::key).containsExactly("a.jar", "large.jar");
+    void aBatchBeginsWithTheSmallestFile() {
+        assertThat(FILES.batch(2, 1 << 20)).extracting(SourceFile::key).containsExactly("a.jar", "large.jar");
     }
 
     @Test
     void whereThereAreFewFilesTheyComeSeveralTimesUnderOtherKeys() {
-        List<SourceFile> batch = FILES.coldBatch(5, 1 << 20);
+        List<SourceFile> batch = FILES.batch(5, 1 << 20);
 
         assertThat(batch).extracting(SourceFile::key).containsExactly("a.jar", "large.jar", "copy-1/a.jar",
                 "copy-1/large.jar", "copy-2/a.jar");
-        assertThat(batch).allMatch(file -> file.rule() == DemoRule.REST);
         assertThat(new HashSet<>(batch)).hasSize(5);
     }
 
     @Test
     void aBatchKeepsToItsBytesButHasTwoObjects() {
-        assertThat(FILES.coldBatch(100, 19_999)).hasSize(3);
-        assertThat(FILES.coldBatch(100, 1)).hasSize(2);
+        assertThat(FILES.batch(100, 19_999)).hasSize(3);
+        assertThat(FILES.batch(100, 1)).hasSize(2);
     }
 
     private static SourceFile file(String key, long size) {

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.CredentialsFile;
 import io.spillway.demo.Fingerprint.Middle;
-import io.spillway.demo.ObjectDoor.ObjectName;
-import io.spillway.demo.ObjectDoor.StoredObject;
+import io.spillway.demo.ObjectReader.ObjectName;
+import io.spillway.demo.ObjectReader.StoredObject;
 import io.spillway.demo.SourceFiles.SourceFile;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -32,21 +32,21 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** The appliance's S3 door, through the AWS SDK as it comes. */
-final class S3Door implements ObjectDoor, AutoCloseable {
+/** A client of a node's S3 API, built on the unmodified AWS SDK. */
+final class S3Connection implements ObjectReader, AutoCloseable {
     /** What S3 leaves out of the answer to a HEAD. */
     private static final String STANDARD = "STANDARD";
     private static final String TYPE = "application/octet-stream";
 
     private final S3Client client;
 
-    private S3Door(S3Client client) {
+    private S3Connection(S3Client client) {
         this.client = client;
     }
 
-    /** The door with the key that the appliance has left in its credentials file. */
-    static S3Door open(URI address, Path credentials) throws CredentialsException {
-        return new S3Door(client(address, CredentialsFile.read(credentials)));
+    /** Connects with the key in the node's credentials file. */
+    static S3Connection open(URI address, Path credentials) throws CredentialsException {
+        return new S3Connection(client(address, CredentialsFile.read(credentials)));
     }
 
     static S3Client client(URI address, Map<String, String> credentials) {
@@ -61,7 +61,7 @@ final class S3Door implements ObjectDoor, AutoCloseable {
         try {
             client.createBucket(request -> request.bucket(bucket));
         } catch (SdkException e) {
-            throw failed("the bucket " + bucket + " could not be made", e);
+            throw failed("the bucket " + bucket + " could not be created", e);
         }
     }
 
@@ -70,7 +70,7 @@ final class S3Door implements ObjectDoor, AutoCloseable {
             throws DemoException, InterruptedException {
         List<StoredObject> stored = Collections.synchronizedList(new ArrayList<>());
         createBucket(bucket);
-        try (Narration.Count count = narration.count("Putting files", files.size())) {
+        try (Narration.Count count = narration.count("Uploading files", files.size())) {
             Crowd.each(files, file -> {
                 stored.add(put(bucket, file));
                 count.step();
@@ -93,7 +93,7 @@ final class S3Door implements ObjectDoor, AutoCloseable {
             String etag = client.putObject(request -> request.bucket(bucket).key(file.key()), body).eTag();
             return new StoredObject(name, file.size(), etag, sent.get().fingerprint());
         } catch (SdkException | UncheckedIOException e) {
-            throw failed("the file " + file.path() + " could not be put", e);
+            throw failed("the file " + file.path() + " could not be uploaded", e);
         }
     }
 
@@ -149,7 +149,7 @@ final class S3Door implements ObjectDoor, AutoCloseable {
             String storageClass = head.storageClassAsString();
             return new Seen(head.contentLength(), head.eTag(), storageClass == null ? STANDARD : storageClass);
         } catch (NoSuchKeyException e) {
-            throw new MissingObjectException("HEAD finds no object", e);
+            throw new MissingObjectException("HEAD returned 404", e);
         } catch (SdkException e) {
             throw failed("HEAD of " + name, e);
         }
@@ -160,7 +160,7 @@ final class S3Door implements ObjectDoor, AutoCloseable {
         try (InputStream body = client.getObject(request -> request.bucket(name.bucket()).key(name.key()))) {
             return Fingerprint.of(body, size);
         } catch (NoSuchKeyException e) {
-            throw new MissingObjectException("GET finds no object", e);
+            throw new MissingObjectException("GET returned 404", e);
         } catch (SdkException | IOException e) {
             throw failed("GET of " + name, e);
         }
@@ -172,7 +172,7 @@ final class S3Door implements ObjectDoor, AutoCloseable {
                 .range("bytes=" + range.first() + "-" + range.last()))) {
             return Fingerprint.digest(body);
         } catch (NoSuchKeyException e) {
-            throw new MissingObjectException("GET of a range finds no object", e);
+            throw new MissingObjectException("a range GET returned 404", e);
         } catch (SdkException | IOException e) {
             throw failed("GET of bytes " + range.first() + " to " + range.last() + " of " + name, e);
         }

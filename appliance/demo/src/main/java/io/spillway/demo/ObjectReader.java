@@ -2,11 +2,10 @@ package io.spillway.demo;
 
 import java.util.Map;
 
-import io.spillway.demo.DemoPolicy.DemoRule;
 import io.spillway.demo.Fingerprint.Middle;
 
 /** Objects as a client sees them now. */
-interface ObjectDoor {
+interface ObjectReader {
     /** What a listing or a HEAD tells of an object. */
     record Seen(long size, String etag, String storageClass) {}
 
@@ -22,7 +21,7 @@ interface ObjectDoor {
     /** SHA-256 of the bytes that a GET of this range answers. */
     String readRange(ObjectName name, Middle range) throws DemoException, MissingObjectException;
 
-    /** The door says that the object does not exist. */
+    /** The server reports that the object does not exist. */
     final class MissingObjectException extends Exception {
         MissingObjectException(String message, Throwable cause) {
             super(message, cause);
@@ -38,9 +37,5 @@ interface ObjectDoor {
     }
 
     /** An object as it was acknowledged when it was put. */
-    record StoredObject(ObjectName name, long size, String etag, Fingerprint fingerprint) {
-        DemoRule rule() {
-            return DemoRule.of(name.key(), size);
-        }
-    }
+    record StoredObject(ObjectName name, long size, String etag, Fingerprint fingerprint) {}
 }

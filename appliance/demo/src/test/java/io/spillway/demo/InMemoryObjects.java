@@ -11,11 +11,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import io.spillway.demo.Fingerprint.Middle;
-import io.spillway.demo.ObjectDoor.ObjectName;
-import io.spillway.demo.ObjectDoor.StoredObject;
+import io.spillway.demo.ObjectReader.ObjectName;
+import io.spillway.demo.ObjectReader.StoredObject;
 
-/** Objects in a map, which a test may spoil in each of the ways in which a door can answer. */
-final class InMemoryDoor implements ObjectDoor {
+/** Objects in a map, which a test may spoil in each of the ways in which a server can answer. */
+final class InMemoryObjects implements ObjectReader {
     private final Map<ObjectName, byte[]> objects = new HashMap<>();
     UnaryOperator<byte[]> whole = UnaryOperator.identity();
     UnaryOperator<byte[]> range = UnaryOperator.identity();

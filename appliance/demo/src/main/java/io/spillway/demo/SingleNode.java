@@ -1,0 +1,110 @@
+package io.spillway.demo;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.spillway.admin.AdminClient;
+import io.spillway.admin.ProtectionAnswer;
+import io.spillway.admin.TargetAnswer;
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.demo.ApplianceChild.Launch;
+
+/** A standalone node and its target, through the kills, restarts and restores of a tour. Prints each command. */
+final class SingleNode implements AutoCloseable {
+    /** Allows for several rounds of protection on a busy machine. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    private final Terminal terminal;
+    private final Narration narration;
+    private final DemoFolder folder;
+    private final Children children;
+    private final DemoCloud cloud;
+    private final List<ApplianceChild> started = new ArrayList<>();
+
+    SingleNode(Terminal terminal, Children children, DemoCloud cloud) {
+        this.terminal = terminal;
+        this.narration = terminal.narration();
+        this.folder = terminal.folder();
+        this.children = children;
+        this.cloud = cloud;
+    }
+
+    /** The process that was started last. */
+    ApplianceChild appliance() {
+        return started.getLast();
+    }
+
+    DemoCloud cloud() {
+        return cloud;
+    }
+
+    void start(Object... options) throws Exception {
+        if (started.isEmpty()) {
+            terminal.printDataVariable();
+        }
+        Launch launch = Launch.on(folder).with(List.of(options));
+        narration.command(terminal.commands().spillway(Stream.concat(Stream.of("serve"), launch.options().stream())
+                .toArray()) + " &");
+        started.add(ApplianceChild.start(children, launch));
+    }
+
+    /** Adds the target with encryption, and saves the recovery key outside the node's data directory. */
+    void addEncryptedTarget() throws Exception {
+        Object[] add = cloud.withOptions("target", "add", DemoPolicy.TARGET, "--encryption", "on");
+        TargetAnswer target = terminal.showAndRead(TargetAnswer.class, add);
+        if (!target.encryption().equals("on") || target.recoveryKey() == null) {
+            throw new DemoException("the target was added without encryption or without a recovery key");
+        }
+        Path file = Files.createFile(folder.recoveryKey(),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(file, target.recoveryKey() + "\n");
+        narration.say("The target is %s, and is encrypted. The demo saved the recovery key in %s."
+                .formatted(target.where(), terminal.commands().shorten(file)));
+    }
+
+    ProtectionAnswer protection(String bucket) throws Exception {
+        return AdminClient.read(terminal.run("bucket", "protection", bucket, "--json"), ProtectionAnswer.class);
+    }
+
+    /** Waits until the bucket's protection meets a condition. The timeout restarts whenever the backlog shrinks. */
+    void awaitProtection(String bucket, String what, Predicate<ProtectionAnswer> condition) throws Exception {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        long backlog = Long.MAX_VALUE;
+        for (ProtectionAnswer state = protection(bucket); !condition.test(state); state = protection(bucket)) {
+            if (state.waiting().bytes() < backlog) {
+                deadline = System.nanoTime() + TIMEOUT.toNanos();
+            } else if (System.nanoTime() - deadline > 0) {
+                throw new DemoException("the bucket did not get %s within %d minutes; see %s".formatted(what,
+                        TIMEOUT.toMinutes(), folder.log()));
+            }
+            backlog = state.waiting().bytes();
+            Thread.sleep(POLL);
+        }
+    }
+
+    /** Kills the node, and deletes its data directory with its volume and keys. */
+    void destroy() throws Exception {
+        appliance().kill(narration);
+        narration.command(terminal.commands().command("rm", "-r", folder.appliance()));
+        FileTrees.delete(folder.appliance());
+    }
+
+    /** Restores an empty data directory from the target and the recovery key, and starts a node on it. */
+    void restore() throws Exception {
+        terminal.show(cloud.withOptions("backup", "restore", "--yes", "--recovery-key", folder.recoveryKey(), "--from",
+                DemoPolicy.TARGET));
+        start();
+    }
+
+    @Override
+    public void close() {
+        started.forEach(ApplianceChild::close);
+    }
+}
