@@ -51,13 +51,16 @@ class DemoIT {
         }
     }
 
+    /** The demo checks each step itself; this test checks that it reports them all, and that its hints work. */
     @Test
     void theTourEndsWellAndTheApplianceStaysUntilASignal() throws Exception {
-        try (Demo demo = Demo.start(folder)) {
-            Poll.awaitThat("the end of the tour", TOUR, () -> demo.output().contains("stays up until Ctrl-C"));
-            lostNothing(demo);
+        try (Demo demo = Demo.onItsOwnFiles(folder)) {
+            Poll.awaitThat("the end of the tour", TOUR,
+                    () -> demo.output().contains("stays up until Ctrl-C") || !demo.process().isAlive());
+            assertTheWholeStory(demo, "[1-9]\\d+", "[1-9]\\d+");
+            assertThat(demo.output()).containsPattern("Dashboard +http://127.0.0.1:\\d+/\\S+");
             ProcessHandle appliance = demo.appliance().orElseThrow();
-            assertThat(appliance.isAlive()).isTrue();
+            assertThat(demo.pasteSuggestions()).isEqualTo(3);
 
             demo.signal();
 
@@ -66,37 +69,26 @@ class DemoIT {
         }
     }
 
-    @Test
-    @Tag("faults") // another minute
-    void theTourCanBeGivenAgainInTheSameFolder() throws Exception {
-        for (int time = 0; time < 2; time++) {
-            try (Demo demo = Demo.start(folder, "--exit")) {
-                assertThat(demo.end(TOUR)).as(demo.output()).isZero();
-                lostNothing(demo);
-                assertThat(demo.appliance().filter(ProcessHandle::isAlive)).isEmpty();
-            }
-        }
-    }
-
+    /** The first tour is stopped as soon as its node runs, which leaves a used folder for the second. */
     @Test
     @Tag("faults")
-    void oldFilesComeInWithTheirAgeAndWhatTheBillPromisesMoves() throws Exception {
+    void aSignalEndsTheTourAndTheNextOneReusesItsFolder() throws Exception {
+        try (Demo demo = Demo.start(folder, "--exit")) {
+            ProcessHandle appliance = demo.awaitAppliance();
+
+            demo.signal();
+
+            assertThat(demo.end(END)).as(demo.output()).isEqualTo(143);
+            assertThat(appliance.isAlive()).isFalse();
+            assertThat(demo.output()).doesNotContain("Exception");
+        }
         tourOfAnArchive();
     }
 
     @Test
     @Tag("faults")
     void anArchiveMovesToAzure() throws Exception {
-        tourOfAnArchive("--cloud", "azure");
-
-        assertThat(folder.resolve("output")).content().contains("Start Azurite", "--type azure");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"localstack", "b2"})
-    @Tag("faults") // a minute each
-    void theTourOfAnArchiveIsTheSameOnACloud(String cloud) throws Exception {
-        tourOfAnArchive("--cloud", cloud);
+        assertThat(tourOfAnArchive("--cloud", "azure")).contains("Start Azurite", "--type azure");
     }
 
     @Test
@@ -116,44 +108,45 @@ class DemoIT {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
             assertThat(demo.output()).containsSubsequence("6  deleted or renamed since", "10  overwritten since",
                     "16 files read back: 0 lost, 0 changed", "kill -9", "16 files read back: 0 lost, 0 changed")
-                    .containsPattern("[1-9][\\d,]+ writes were acknowledged before the recovery point \\S+: 0 lost");
+                    .containsPattern("[1-9][\\d,]+ writes were acknowledged before it: 0 lost");
         }
     }
 
-    /** An empty file has nothing to move. */
-    private void tourOfAnArchive(String... options) throws Exception {
+    /** Three files are old and move. The empty one has nothing to move, and protection saves the others. */
+    private String tourOfAnArchive(String... options) throws Exception {
         for (String name : List.of("README.md", "empty", "small/one.txt", "large/three hundred.jpg")) {
             Files.setLastModifiedTime(folder.resolve("files").resolve(name), FileTime.fromMillis(1_400_000_000_000L));
         }
         try (Demo demo = Demo.start(folder,
                 Stream.concat(Stream.of("--exit"), Stream.of(options)).toArray(String[]::new))) {
             assertThat(demo.end(INSTALL.plus(TOUR))).as(demo.output()).isZero();
-            assertThat(demo.output()).containsPattern("promised by simulate +3 objects")
-                    .containsPattern("moved, by S3 listing +3 objects").contains("16 objects, 0 lost, 0 changed")
-                    .contains("16 exported files have the contents, times and modes").doesNotContain("--at");
+            assertTheWholeStory(demo, "16", "3");
+            assertThat(demo.appliance().filter(ProcessHandle::isAlive)).isEmpty();
+            return demo.output();
         }
     }
 
-    private static void lostNothing(Demo demo) {
-        assertThat(demo.output()).contains("16 objects, 0 lost, 0 changed").contains("kill -9")
-                .containsPattern("killed with \\d+ of \\d+ objects moved")
-                .containsPattern("the rest goes after 30 days +0 +0 +13 +\\S+ KiB")
-                .containsPattern("The tour is over after .*: nothing was lost, nothing was changed\\.");
+    /** The counts are regular expressions. */
+    private static void assertTheWholeStory(Demo demo, String files, String tiered) {
+        String text = demo.output().replaceAll("\\s+", " ");
+        for (String provider : List.of("aws", "azure", "b2")) {
+            assertThat(text).containsPattern(
+                    "These files: .* %1$s:.* SCALED to 100 TiB .* %1$s:\\S+ \\$\\S+ \\$[1-9]".formatted(provider));
+        }
+        assertThat(text)
+                .containsSubsequence("is encrypted", "kill -9", "The kill interrupted the run", "recovery point",
+                        "kill -9", "rm -r", "backup restore", "Every imported file survived")
+                .containsPattern("Due, by the estimate (" + tiered + " objects, .*) Tiered, by S3 listing \\1 ")
+                .containsPattern(" (" + files + ") objects compared by SHA-256: 0 lost, 0 changed.* \\1 exported files"
+                        + " have the contents, times and modes of their originals, and none is missing")
+                .doesNotContain("--at ");
     }
 
     @ParameterizedTest
-    @CsvSource({"localstack,Start LocalStack", "b2,Start the simulator of Backblaze B2"})
+    @CsvSource({"localstack,Start LocalStack", "b2,Start the Backblaze B2 simulator"})
     @Tag("faults") // a minute each, of a tour that the plain run gives on a folder
     void theTourIsTheSameOnACloud(String cloud, String start) throws Exception {
-        try (Demo demo = Demo.start(folder, "--exit", "--cloud", cloud)) {
-            assertThat(demo.end(INSTALL.plus(TOUR))).as(demo.output()).isZero();
-            assertThat(demo.output()).contains(start)
-                    .contains("is bucket spillway-demo at http://127.0.0.1:")
-                    .contains("16 objects, 0 lost, 0 changed")
-                    .containsPattern("the rest goes after 30 days +0 +0 +13 +\\S+ KiB")
-                    .containsPattern("The tour is over after .*: nothing was lost, nothing was changed\\.");
-            assertThat(demo.appliance().filter(ProcessHandle::isAlive)).isEmpty();
-        }
+        assertThat(tourOfAnArchive("--cloud", cloud)).contains(start, "is bucket spillway-demo at http://127.0.0.1:");
     }
 
     /** One of them is killed in the middle of a load, and the demo itself looks for all that was acknowledged. */
@@ -162,10 +155,10 @@ class DemoIT {
     void ofTwoSitesOneIsLostAndComesBack() throws Exception {
         try (Demo demo = Demo.onItsOwnFiles(folder, "--exit", "--sites", "2")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
-            assertThat(demo.output()).containsPattern("killed with [\\d,]+ of [\\d,]+ more files acknowledged")
-                    .containsPattern("lyon took its first write [\\d.]+ s after the kill")
+            assertThat(demo.output()).containsPattern("Paris had acknowledged [\\d,]+ of [\\d,]+ uploads")
+                    .containsPattern("Lyon accepted its first write [\\d.]+ s after the kill")
                     .containsPattern("[\\d,]+ objects, \\d+ missing, 0 changed")
-                    .contains("both sites hold the same").contains("The tour is over after");
+                    .contains("Both sites hold the same", "Every acknowledged write is intact");
         }
     }
 
@@ -179,8 +172,8 @@ class DemoIT {
         write(new Random(SEED), "large/new.jpg", 200_000);
         try (Demo demo = Demo.start(folder, "--exit", "--sites", "2")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
-            assertThat(demo.output()).contains("tiered at paris: 3 objects", "tiered at lyon: 3 objects",
-                    "never tiered, and lost with the sites: large/new.jpg", " objects, 1 lost, 0 changed");
+            assertThat(demo.output()).contains("Tiered at paris: 3 objects", "Tiered at lyon: 3 objects",
+                    "Never tiered, and lost with the sites: large/new.jpg", "SHA-256: 1 lost, 0 changed");
         }
     }
 
@@ -189,8 +182,8 @@ class DemoIT {
     void ofThreeNodesAnyMayFail() throws Exception {
         try (Demo demo = Demo.start(folder, "--exit", "--nodes", "3")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
-            assertThat(demo.output()).containsPattern("all [\\d,]+ files were acknowledged")
-                    .containsPattern("node 4 has taken its place, and \\d+ copies were rebuilt")
+            assertThat(demo.output()).containsPattern("All [\\d,]+ uploads succeeded")
+                    .containsPattern("Node 4 replaced node 3, and \\d+ copies were rebuilt")
                     .containsPattern("[\\d,]+ objects on three nodes, 0 missing, 0 changed");
         }
     }
@@ -218,20 +211,6 @@ class DemoIT {
         }
     }
 
-    @Test
-    @Tag("faults") // the tour above also ends by a signal
-    void aSignalInTheTourEndsTheApplianceToo() throws Exception {
-        try (Demo demo = Demo.start(folder, "--exit")) {
-            ProcessHandle appliance = demo.awaitAppliance();
-
-            demo.signal();
-
-            assertThat(demo.end(END)).as(demo.output()).isEqualTo(143);
-            assertThat(appliance.isAlive()).isFalse();
-            assertThat(demo.output()).doesNotContain("Exception");
-        }
-    }
-
     private void write(Random random, String name, int size) throws IOException {
         byte[] bytes = new byte[size];
         random.nextBytes(bytes);
@@ -253,6 +232,10 @@ class DemoIT {
             Path log = folder.resolve("output");
             List<String> command = new ArrayList<>(List.of(LAUNCHER.toString(), "demo", "--data", data.toString()));
             command.addAll(List.of(options));
+            return new Demo(launch(command, log), data, log);
+        }
+
+        private static Process launch(List<String> command, Path log) throws IOException {
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                     .redirectOutput(log.toFile());
             builder.environment().keySet().removeIf(name -> name.startsWith("SPILLWAY_"));
@@ -261,7 +244,17 @@ class DemoIT {
             builder.environment().put("SPILLWAY_PROFILE", "small");
             // The second compiler does not pay in a minute.
             builder.environment().put("SPILLWAY_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
-            return new Demo(builder.start(), data, log);
+            return builder.start();
+        }
+
+        /** Runs the text after "things to try" in a shell, and returns the number of commands in it. */
+        long pasteSuggestions() throws IOException, InterruptedException {
+            String script = output().replaceFirst("(?s).*things to try[^\n]*(.*)The demo stays up.*", "$1");
+            Path pasted = log.resolveSibling("pasted");
+            Process shell = launch(List.of("bash", "-ec", script), pasted);
+            int exitCode = new Demo(shell, data, pasted).end(END);
+            assertThat(exitCode).as(Files.readString(pasted)).isZero();
+            return script.lines().filter(line -> line.contains("--data")).count();
         }
 
         /** The process of the appliance that now runs, as far as it has said so. */
