@@ -227,7 +227,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         }
         restored.notes().forEach(note -> text.append("note: ").append(note).append('\n'));
         restored.problems().forEach(problem -> text
-                .append(restored.rehearsal() ? "it would not bring: " : "not brought: ").append(problem).append('\n'));
+                .append(restored.rehearsal() ? "would not be restored: " : "not restored: ").append(problem)
+                .append('\n'));
         text.append(restored.rehearsal()
                 ? "it would take about %s; nothing was changed in the target%n"
                         .formatted(

@@ -62,7 +62,7 @@ final class RestoreProblems {
                 .map(RestoreProblems::sentence).forEach(problems::add);
         if (!rebuilt.dropped().accessKeys().isEmpty()) {
             problems.add(
-                    "%s, encrypted with the lost master key; make new ones with: spillway key"
+                    "%s, encrypted with the lost master key; create new keys with: spillway key"
                             .formatted(Plural.count(rebuilt.dropped().accessKeys().size(), "access key"))
                             + " create --account NAME");
         }

@@ -58,7 +58,7 @@ class RestoreCommandTest {
 
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).as("an object would be lost").isEqualTo(ExitCode.PARTLY);
-        assertThat(run.out()).contains("raw-1", "it would not bring: the bytes of 1 object ", "it would take about",
+        assertThat(run.out()).contains("raw-1", "would not be restored: the bytes of 1 object ", "it would take about",
                 "nothing was changed in the target");
         assertThat(files()).isEqualTo(before);
         assertThat(Files.readString(folder.resolve("second/lost-objects.jsonl"))).contains("only here");
