@@ -139,7 +139,7 @@ record DemoFolder(Path path) {
                     .collect(Collectors.joining(", "));
             if (!found.isEmpty()) {
                 throw new DemoException("the folder " + path + " was not made by a demo and holds " + found
-                        + "; a demo replaces its folder, so name an empty or a new one with --data");
+                        + "; name an empty or a new folder with --data");
             }
         }
     }

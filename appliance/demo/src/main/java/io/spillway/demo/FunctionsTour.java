@@ -125,7 +125,7 @@ record FunctionsTour(Terminal terminal, SingleNode node, Path examples) implemen
         });
         S3Object report = list(s3, "chargeback/").getFirst();
         terminal.narration()
-                .line("Uploading report-now triggered the report " + report.key() + ":\n" + get(s3, report).asUtf8String());
+                .line("Uploading report-now produced " + report.key() + ":\n" + get(s3, report).asUtf8String());
     }
 
     private static void put(S3Client s3, String key, RequestBody body) {

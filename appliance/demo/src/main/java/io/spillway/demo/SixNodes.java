@@ -63,8 +63,8 @@ final class SixNodes extends ClusterTour {
         int count = 0;
         for (; !stopped; count++) {
             long begun = System.nanoTime();
-            acknowledged.add(
-                    client.put(buckets.get(count % NODES), batch.get(count % batch.size()).under("load-" + count + "/")));
+            SourceFile file = batch.get(count % batch.size()).under("load-" + count + "/");
+            acknowledged.add(client.put(buckets.get(count % NODES), file));
             longestWait.accumulateAndGet(System.nanoTime() - begun, Math::max);
             Thread.sleep(BETWEEN_WRITES);
         }

@@ -171,7 +171,8 @@ final class TwoSites implements Tour {
         Instant killed = Instant.now();
         Optional<Exception> _ = load.get();
         acknowledged.putAll(answered);
-        narration.line("Paris had acknowledged %,d of %,d uploads when it was killed.".formatted(answered.size(), batch.size()));
+        narration.line("Paris had acknowledged %,d of %,d uploads when it was killed."
+                .formatted(answered.size(), batch.size()));
         return killed;
     }
 
