@@ -12,6 +12,8 @@
 
   <properties>
     <tests.wait>true</tests.wait>
+    <!-- ArchUnit's model of all classes takes about 450 MiB. -->
+    <tests.heap>1200m</tests.heap>
     <launcher.lib>${project.build.directory}/spillway/lib</launcher.lib>
     <!-- Cluster traffic in the AOT training. The MinIO benchmark sets it; packages train on their own. -->
     <spillway.training.seconds>0</spillway.training.seconds>
@@ -123,14 +125,20 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
-          <!-- The launcher takes every jar in the folder, also one that only an earlier build needed. -->
+          <!-- The launcher takes every jar in the folder, also one that only an earlier build needed. The AOT caches hold for the earlier jars only. -->
           <execution>
             <id>forget-libraries</id>
             <phase>prepare-package</phase>
             <goals><goal>clean</goal></goals>
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets><fileset><directory>${launcher.lib}</directory></fileset></filesets>
+              <filesets>
+                <fileset><directory>${launcher.lib}</directory></fileset>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes><include>spillway/*.aot</include><include>training.log</include></includes>
+                </fileset>
+              </filesets>
             </configuration>
           </execution>
         </executions>
@@ -178,35 +186,43 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <!-- After the jars: the cache holds for these very files, and starts from it take about half the time. -->
-          <execution>
-            <id>train</id>
-            <phase>package</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>${project.basedir}/src/package/train.sh</executable>
-              <timeout>1200000</timeout>
-              <!-- A failed training kills itself, so that it leaves no cache. -->
-              <successCodes><successCode>0</successCode><successCode>137</successCode></successCodes>
-              <outputFile>${project.build.directory}/training.log</outputFile>
-              <arguments>
-                <argument>${java.home}</argument>
-                <argument>${project.build.directory}/spillway</argument>
-                <argument>${project.build.directory}/training</argument>
-                <argument>${spillway.training.seconds}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- The AOT caches. They repay their minute only over many starts, as in CI; the launcher makes them in the background. -->
+      <id>train</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <!-- After the jars: the cache holds for these very files, and starts from it take about half the time. -->
+              <execution>
+                <id>train</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${project.basedir}/src/package/train.sh</executable>
+                  <timeout>1200000</timeout>
+                  <!-- A failed training kills itself, so that it leaves no cache. -->
+                  <successCodes><successCode>0</successCode><successCode>137</successCode></successCodes>
+                  <outputFile>${project.build.directory}/training.log</outputFile>
+                  <arguments>
+                    <argument>${java.home}</argument>
+                    <argument>${project.build.directory}/spillway</argument>
+                    <argument>${project.build.directory}/training</argument>
+                    <argument>${spillway.training.seconds}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- ./mvnw package -Ppackages -DskipTests: the files of a release, in target/ (docs/releasing.md). -->
       <id>packages</id>

@@ -8,9 +8,10 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 java=$(.mvn/find-jdk)/bin/java
-if ! compgen -G "appliance/target/spillway/lib/appliance-*.jar" >/dev/null || ! compgen -G "bench/target/bench-*.jar" >/dev/null; then
+if ! compgen -G "appliance/target/spillway/lib/appliance-*.jar" >/dev/null || ! compgen -G "bench/target/bench-*.jar" >/dev/null ||
+  [[ ${SPILLWAY_BUILD:-auto} != never && ! -e appliance/target/spillway/startup.aot ]]; then
   echo "bench: building first; a few minutes" >&2
-  ./mvnw -B -ntp -q -pl appliance,bench -am package -DskipTests -Dspotless.check.skip >&2
+  ./mvnw -B -ntp -q -pl appliance,bench -am package -Ptrain -DskipTests >&2
 fi
 
 # MinIO's nodes refuse loopback addresses, so both sides run in a network namespace that has another address on lo.
@@ -18,7 +19,7 @@ isolated=(env)
 if [[ " $* " =~ [\ ,=](minio|MINIO)[\ ,] ]]; then
   if [[ ${SPILLWAY_BUILD:-auto} != never ]]; then
     echo "bench: training the AOT cache on a cluster, as packages do; SPILLWAY_BUILD=never skips this" >&2
-    ./mvnw -B -ntp -q -pl appliance,bench -am package -DskipTests -Dspotless.check.skip -Dspillway.training.seconds=60 >&2
+    ./mvnw -B -ntp -q -pl appliance,bench -am package -Ptrain -DskipTests -Dspillway.training.seconds=60 >&2
   fi
   isolated=(unshare --map-root-user --net sh -c 'ip link set lo up && ip address add 192.0.2.1/32 dev lo && exec "$@"' sh)
 fi

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApplianceChild implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
-    private static final int S3_PORT = 9320;
+    /** The S3 port of each node; its admin port is the next one. Tests name others, to leave these to the user. */
+    private static final List<Integer> PORTS = Stream
+            .of(System.getProperty("spillway.demo.ports", "9320,9330,9340,9350,9360,9370").split(",", -1))
+            .map(Integer::valueOf).toList();
     static final String ANY_PORT = HOST + ":0";
     private static final String MAIN = "io.spillway.appliance.Main";
     private static final Pattern READY = Pattern.compile("ready s3=(\\S+) admin=(\\S+) data=.*");
@@ -67,11 +70,12 @@ final class ApplianceChild implements AutoCloseable {
     record Launch(Path data, Path log, Path credentials, String s3, String admin, List<Object> more) {
         /** On the ports of an appliance, or any where those are taken. */
         static Launch on(DemoFolder folder) {
-            return at(S3_PORT, folder.appliance(), folder.log(), folder.credentials());
+            return ofNode(1, folder.appliance(), folder.log(), folder.credentials());
         }
 
-        /** On this port and the next one, or any where those are taken. */
-        static Launch at(int port, Path data, Path log, Path credentials) {
+        /** On the ports of the node with this number, counted from 1, or on any if those are taken. */
+        static Launch ofNode(int number, Path data, Path log, Path credentials) {
+            int port = PORTS.get(number - 1);
             boolean free = free(port) && free(port + 1);
             return new Launch(data, log, credentials, free ? HOST + ":" + port : ANY_PORT,
                     free ? HOST + ":" + (port + 1) : ANY_PORT, List.of());

@@ -22,7 +22,6 @@ import io.spillway.demo.ObjectReader.StoredObject;
 
 /** The nodes of a tour, and the steps that the tours of clusters share. */
 abstract class ClusterTour implements Tour {
-    static final int S3_PORT = 9320;
     static final long POLL_MILLIS = 200;
     static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -49,7 +48,7 @@ abstract class ClusterTour implements Tour {
         String address = "127.0.0.1:" + freePorts();
         List<Object> words = new ArrayList<>(List.of("--set", "cluster.address=" + address));
         words.addAll(more);
-        Launch launch = Launch.at(S3_PORT + 10 * (number - 1), folder.node(number), folder.nodeLog(number),
+        Launch launch = Launch.ofNode(number, folder.node(number), folder.nodeLog(number),
                 folder.node(1).resolve("credentials")).with(words);
         narration.command(commands.spillway(launch.arguments().toArray()));
         ApplianceChild node = ApplianceChild.start(children, launch);

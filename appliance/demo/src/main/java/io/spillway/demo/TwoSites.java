@@ -38,8 +38,6 @@ import io.spillway.demo.SourceFiles.SourceFile;
 final class TwoSites implements Tour {
     private static final String PARIS = DemoFolder.FIRST_SITE;
     private static final String LYON = DemoFolder.SECOND_SITE;
-    private static final int PARIS_PORT = 9320;
-    private static final int LYON_PORT = 9330;
     private static final String BUCKET = "demo";
     /** Of the load that the kill interrupts: enough that it is not over by then. */
     private static final int OBJECTS = 2_000;
@@ -84,8 +82,8 @@ final class TwoSites implements Tour {
             // A site that follows has the keys of the other one.
             Path credentials = folder.site(PARIS).resolve("credentials");
             List<Launch> launches = List.of(
-                    Launch.at(PARIS_PORT, folder.site(PARIS), folder.siteLog(PARIS), credentials),
-                    Launch.at(LYON_PORT, folder.site(LYON), folder.siteLog(LYON), credentials));
+                    Launch.ofNode(1, folder.site(PARIS), folder.siteLog(PARIS), credentials),
+                    Launch.ofNode(2, folder.site(LYON), folder.siteLog(LYON), credentials));
             launches.forEach(launch -> narration.command(commands.spillway(launch.arguments().toArray())));
             return ApplianceChild.start(children, launches);
         });

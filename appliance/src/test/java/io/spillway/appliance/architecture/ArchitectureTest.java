@@ -3,6 +3,7 @@ package io.spillway.appliance.architecture;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -19,6 +20,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 /** The house of docs/architecture.md: who may know whom, ourselves and the libraries. */
+@ArchTag("slow")
 @AnalyzeClasses(packages = "io.spillway", importOptions = {ImportOption.DoNotIncludeTests.class})
 class ArchitectureTest {
     @ArchTest
@@ -129,9 +131,9 @@ class ArchitectureTest {
             .haveFullyQualifiedName("java.io.ObjectInputStream");
 
     private static ArchRule only(String library, String... homes) {
-        return noClasses()
-                .that(describe("live outside " + String.join(", ", homes),
-                        type -> !JavaClass.Predicates.resideInAnyPackage(homes).test(type)))
-                .should().dependOnClassesThat().resideInAPackage(library);
+        // A prefix is compared several times faster than ArchUnit's pattern, and this runs for every dependency.
+        String prefix = library.substring(0, library.length() - 1);
+        return noClasses().that().resideOutsideOfPackages(homes).should()
+                .dependOnClassesThat(describe("reside in " + library, type -> type.getName().startsWith(prefix)));
     }
 }

@@ -2,8 +2,10 @@ package io.spillway.appliance.architecture;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 
@@ -37,12 +39,13 @@ record Module(String root, Set<String> known) {
                     "identity", "notifications", "gateway.s3", "gateway.swift", "tier", "transfer", "replication",
                     "admin",
                     "dashboard", "functions", "mount", "cli", "statistics"));
+    private static final Map<String, Optional<Module>> BY_PACKAGE = new ConcurrentHashMap<>();
 
     /** The module with the longest matching root: the cluster's API is not the cluster. */
     static Optional<Module> of(JavaClass type) {
-        return ALL.stream()
-                .filter(module -> (type.getPackageName() + ".").startsWith("io.spillway." + module.root + "."))
-                .max(Comparator.comparingInt(module -> module.root.length()));
+        return BY_PACKAGE.computeIfAbsent(type.getPackageName(), name -> ALL.stream()
+                .filter(module -> (name + ".").startsWith("io.spillway." + module.root + "."))
+                .max(Comparator.comparingInt(module -> module.root.length())));
     }
 
     boolean mayKnow(Module other) {

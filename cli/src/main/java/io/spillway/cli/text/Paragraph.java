@@ -18,7 +18,8 @@ public final class Paragraph {
 
     /** Whether a line stays whole: also a command, or one with the path of a file, which people copy and programs look for. */
     public static boolean fits(String line) {
-        return line.length() <= WIDTH || line.startsWith("  spillway ") || line.startsWith("/") || line.contains(" /");
+        return line.length() <= WIDTH || line.startsWith("  spillway ") || line.startsWith("/")
+                || line.contains(" /") || line.contains(" '/");
     }
 
     private static String fittedLine(String line) {

@@ -37,8 +37,9 @@ public final class PackagedAppliance {
         }
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // Servers of most tests are over before the second compiler has begun to pay.
-        command.add("-XX:TieredStopAtLevel=1");
+        // The property tests.compilers of the parent POM explains these options.
+        command.addAll(
+                List.of(System.getProperty("spillway.compilers", "-XX:TieredStopAtLevel=1").strip().split("\\s+")));
         // With the default sizes, loading and compiling classes sets off full collections.
         command.addAll(List.of("-XX:ReservedCodeCacheSize=240m", "-XX:MetaspaceSize=128m"));
         // Cheaper starts. DemoIT and the package tests go through the launcher, which verifies bytecode.
@@ -49,7 +50,11 @@ public final class PackagedAppliance {
             // The JVM ignores a cache that was trained with other module options.
             command.add("--add-exports=java.base/jdk.internal.module=ALL-UNNAMED");
         }
-        command.addAll(List.of("-XX:AOTCache=" + lib.resolveSibling(cache.file()), "-Xlog:disable",
+        // Naming a cache that was not trained would also turn off the JDK's own class archive.
+        if (Files.exists(lib.resolveSibling(cache.file()))) {
+            command.add("-XX:AOTCache=" + lib.resolveSibling(cache.file()));
+        }
+        command.addAll(List.of("-Xlog:disable",
                 "-Xlog:all=warning:stderr", "-Xlog:aot=off:stderr", "-Xlog:cds=off:stderr", "-Xlog:pagesize=off:stderr",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow", "-cp", lib.resolve("*").toString(),

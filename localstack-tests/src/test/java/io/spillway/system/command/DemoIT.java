@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +36,7 @@ class DemoIT {
     private static final Duration INSTALL = Duration.ofMinutes(4);
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration END = Duration.ofMinutes(2);
+    private static final int MOST_NODES = 6;
     private static final long SEED = 20_261_126;
 
     @TempDir
@@ -242,8 +245,12 @@ class DemoIT {
             // The launcher would otherwise build inside of this build, when somebody has saved a file meanwhile.
             builder.environment().put("SPILLWAY_BUILD", "never");
             builder.environment().put("SPILLWAY_PROFILE", "small");
-            // The second compiler does not pay in a minute.
-            builder.environment().put("SPILLWAY_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+            var ports = new StringJoiner(",");
+            for (int node = 0; node < MOST_NODES; node++) {
+                ports.add(Integer.toString(FreePorts.reserve()));
+            }
+            // The second compiler does not pay in a minute. Another process could take the usual ports at any time.
+            builder.environment().put("SPILLWAY_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Dspillway.demo.ports=" + ports);
             return builder.start();
         }
 
