@@ -65,4 +65,21 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- .ci/long runs two Maven processes on a finished build. Neither may rewrite the generated sources. -->
+      <id>built</id>
+      <activation><property><name>maven.main.skip</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>gg.jte</groupId>
+            <artifactId>jte-maven-plugin</artifactId>
+            <executions><execution><id>templates</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

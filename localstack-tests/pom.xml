@@ -14,6 +14,8 @@
     <lint>all,-serial,-processing,-classfile,-path</lint>
     <!-- A folder for pictures of the pages; without it none are taken. -->
     <spillway.screenshots/>
+    <!-- Four classes share it, and some hold large objects. -->
+    <tests.heap>1g</tests.heap>
   </properties>
   <dependencies>
     <dependency><groupId>io.spillway</groupId><artifactId>data-directory</artifactId><scope>test</scope></dependency>
@@ -91,8 +93,8 @@
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 3
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 3
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4
               junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
             </configurationParameters>
           </properties>

@@ -23,6 +23,7 @@ import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.replication.status.DrillReport;
 import io.spillway.replication.status.VerificationReport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Two sites change their roles, and either may be lost in the middle. */
+@Tag("slow")
 class ChangeOverTest extends TwoSites {
     @Test
     void theSiteThatFollowsCanBeReadOnly() throws Exception {

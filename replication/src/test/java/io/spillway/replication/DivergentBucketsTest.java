@@ -22,6 +22,7 @@ import io.spillway.replication.protocol.DivergenceQuery;
 import io.spillway.replication.protocol.DivergentChangePage.Cursor;
 import io.spillway.replication.status.VerificationReport;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.spillway.replication.SiteOnDisk.await;
@@ -30,6 +31,7 @@ import static io.spillway.replication.SiteOnDisk.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A divergent write comes back as it was, and only under the bucket settings that protected it. */
+@Tag("slow")
 class DivergentBucketsTest extends TwoSites {
     private static final ContainerName SHARED = new ContainerName(BUCKET);
     private static final ContainerName SOLO = new ContainerName("solo");

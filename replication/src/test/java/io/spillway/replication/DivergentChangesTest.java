@@ -30,6 +30,7 @@ import static io.spillway.replication.SiteOnDisk.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Metadata that a lost primary changed alone. */
+@Tag("slow")
 class DivergentChangesTest extends TwoSites {
     private static final ContainerName PHOTOS = new ContainerName(BUCKET);
     private static final Tags AT_A = new Tags(Map.of("site", "a"));

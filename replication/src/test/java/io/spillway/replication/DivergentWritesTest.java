@@ -25,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What a lost site had alone, and what becomes of it. */
+@Tag("slow")
 class DivergentWritesTest extends TwoSites {
     /** Nobody deletes a locked object, at no site and by no way round. */
     @Test

@@ -31,11 +31,13 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.namespace.NamespaceRefit;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("slow")
 class FormatLevelsOfSitesTest extends TwoSites {
     private static ContainerRef ref(SiteOnDisk site) {
         return site.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();

@@ -15,6 +15,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Standing;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An initial sync while clients write. Writes are counted for each section, so the machine's speed does not matter. */
+@Tag("slow")
 class InitialSyncTest extends TwoSites {
     /** Of the sections that a test carries over itself: ten objects. */
     private static final int SECTION_BYTES = 10_000;

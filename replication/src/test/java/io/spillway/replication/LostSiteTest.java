@@ -16,6 +16,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.replication.failover.DivergentWrites;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A site was lost or cut off, and comes back. */
+@Tag("slow")
 class LostSiteTest extends TwoSites {
     /** A site that was away past the log's limit is listed everything again, and gets the bytes that it lacks. */
     @Test

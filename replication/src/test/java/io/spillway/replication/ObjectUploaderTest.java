@@ -29,6 +29,7 @@ import io.spillway.replication.stream.ChangeReceiver;
 import io.spillway.replication.stream.ChangeSender;
 import io.spillway.replication.stream.PointerVerifier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.spillway.replication.SiteOnDisk.await;
@@ -36,6 +37,7 @@ import static io.spillway.replication.SiteOnDisk.awaitEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Object data on a line that delays, reorders and loses requests. No timeout ever helps these sites. */
+@Tag("slow")
 class ObjectUploaderTest extends TwoSites {
     private static final int MIB = 1 << 20;
     private static final int METACHUNK = 3 * MIB;

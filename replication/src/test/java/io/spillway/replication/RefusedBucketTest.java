@@ -3,12 +3,14 @@ package io.spillway.replication;
 import java.util.List;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A selected bucket whose name is taken at the secondary. A failover would lose it, so no report may pass. */
+@Tag("slow")
 class RefusedBucketTest extends TwoSites {
     private static final String TAKEN = "taken";
 

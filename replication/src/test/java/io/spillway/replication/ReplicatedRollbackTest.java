@@ -17,6 +17,7 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.line.TransferMemory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.spillway.replication.SiteOnDisk.awaitEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("slow")
 class ReplicatedRollbackTest extends TwoSites {
     private History history;
     private ContainerRef bucket;

@@ -47,6 +47,7 @@ import io.spillway.tier.run.PolicyRun;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.Spending;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.spillway.replication.SiteOnDisk.await;
@@ -56,6 +57,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A rule deletes objects here, and the other site has the copies that it relies on. */
+@Tag("slow")
 class RetainedCopiesTest extends TwoSites {
     private static final String OTHERS = "others";
 

@@ -26,6 +26,7 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.replication.protocol.DivergentChangePage;
 import io.spillway.replication.settings.SettingsSync;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.spillway.replication.SiteOnDisk.await;
@@ -33,6 +34,7 @@ import static io.spillway.replication.SiteOnDisk.awaitEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Accounts, keys, identities and exemptions through failovers and upgrades. */
+@Tag("slow")
 class SettingsSyncTest extends TwoSites {
     private static final AccountName PARTNER = new AccountName("partner");
     private static final ObjectKey KEY = new ObjectKey("k");

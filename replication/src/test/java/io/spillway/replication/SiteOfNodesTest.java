@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Two sites, of which one has three nodes. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SiteOfNodesTest {
     private static final String BUCKET = TwoSites.BUCKET;
 

@@ -29,6 +29,7 @@ import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.account.Secret;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -83,6 +84,7 @@ class AuditTest {
     }
 
     @Test
+    @Tag("slow")
     void aChangeThatTheDirectoryCannotConfirmIsUnavailableAndRecorded() throws Exception {
         try (Logs _ = logs()) {
             tier.engine().close();

@@ -35,6 +35,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.policy.check.CheckResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -283,6 +284,7 @@ class EvacuationRoutesTest {
     }
 
     @Test
+    @Tag("slow")
     void anEvacuationIsNotDoneWhileAnUploadToItsTargetRuns() throws Exception {
         client.post("/v1/targets/paces", Map.of("name", "cold", "bandwidth", "512KiB/s"));
         byte[] film = new byte[32 << 20];

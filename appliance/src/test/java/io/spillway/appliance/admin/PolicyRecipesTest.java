@@ -42,6 +42,7 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Rules on folders, reads and records, from their plans to their runs. */
+@Tag("slow")
 class PolicyRecipesTest {
     private static final Secret TOKEN = new Secret("the-token-of-this-test");
     private static final ContainerName BUCKET = new ContainerName("raw");

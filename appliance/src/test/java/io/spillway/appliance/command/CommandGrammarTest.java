@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class CommandGrammarTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 23, 24})
+    @Tag("slow")
     void everyReleasedCommandAndFlagIsAccepted(int format) throws IOException {
         List<String> released = Files
                 .readAllLines(Path.of("../localstack-tests/releases/format-" + format + "/interface.txt")).stream()

@@ -15,6 +15,7 @@ import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.wiring.Appliance;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A policy author's commands, on imported files. Isolated, because an appliance takes over the process's logging. */
 @Isolated
+@Tag("slow")
 class PolicyAuthorTest {
     /** Every disk is beyond this mark. */
     private static final String FULL = "{ name: room, when: pool.free < 900000*TiB, until: pool.free > 1000000*TiB, then: { tier: cold } }";

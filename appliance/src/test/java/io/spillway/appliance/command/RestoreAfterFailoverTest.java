@@ -21,12 +21,14 @@ import io.spillway.replication.SitePair;
 import io.spillway.replication.transport.PeerCall;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Two sites share an encrypted target, and only the buckets hot-* are replicated. */
+@Tag("slow")
 class RestoreAfterFailoverTest extends DisasterScenario {
     private final NodeIdentity first = NodeIdentity.fresh(Clock.systemUTC());
     private TierOnDisk primary;

@@ -31,6 +31,7 @@ import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.gateway.s3.http.RequestObserver;
 import io.spillway.gateway.s3.operation.S3Operation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -85,6 +86,7 @@ class LogsTest {
     }
 
     @Test
+    @Tag("slow")
     void theFilesOfALogStayWithinTheirSize() throws Exception {
         try (Logs logs = open("log.max-size=1MiB")) {
             for (int burst = 0; burst < 6; burst++) {

@@ -33,6 +33,7 @@ import io.spillway.policy.check.CheckResult;
 import io.spillway.tiering.target.TargetRequest;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -159,6 +160,7 @@ class MetricsDocumentTest {
     }
 
     @Test
+    @Tag("slow")
     void promtoolAcceptsTheAlertRulesAndTheirCases() throws Exception {
         String promtool = promtool();
         assertThat(run(promtool, "check", "rules", FOLDER.resolve("alerts.yml").toString())).hasValueSatisfying(

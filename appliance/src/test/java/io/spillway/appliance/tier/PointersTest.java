@@ -52,6 +52,7 @@ import io.spillway.replication.transport.PeerCall;
 import io.spillway.tiering.target.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -63,6 +64,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Two sites that read the same target: what is there is at the second one as a pointer, and never as a dead one. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class PointersTest {
     private static final String BUCKET = "archive";
     private static final String RULE = """

@@ -49,6 +49,7 @@ import io.spillway.notifications.WebhookDelivery;
 import io.spillway.notifications.Webhooks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Events of a real store go to a real HTTP server that refuses them, is away, and comes back. */
+@Tag("slow")
 class WebhooksTest {
     private static final String BUCKET = "photos";
     private static final List<NotificationRule> EVERYTHING = List.of(new NotificationRule("all",

@@ -47,6 +47,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.datadirectory.AdminToken;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -82,6 +83,7 @@ class FirstDayTest {
     }
 
     @Test
+    @Tag("slow")
     void anOutageTellsTheOperatorItsEffectAndClientsNoLocation() throws Exception {
         bucket(admin, "films", "p/a.txt", "p/b.mov", "p/c.mov");
         run(0, "target add cold --type directory --path " + folder.resolve("private-place"));

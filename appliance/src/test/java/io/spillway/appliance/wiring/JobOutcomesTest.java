@@ -38,6 +38,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.datadirectory.AdminToken;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -46,6 +47,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** What long work reports, and what it holds up, when it is in trouble. Isolated, because an appliance takes over the process's logging. */
 @Isolated
+@Tag("slow")
 class JobOutcomesTest {
     /** Random, so that its copy in a target is known by its size. */
     private static final String FILM = new Random(1).ints(120_000, 'a', 'z').mapToObj(Character::toString)

@@ -9,6 +9,7 @@ import io.spillway.cluster.api.object.RecordingAuthoriser;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ class ClusterNodeTest {
 
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @Tag("slow")
     class AllObjectsInChunkFiles extends OnANode {
         @Override
         NodeOnDisk node(NodeOnDisk node) {

@@ -20,6 +20,7 @@ import io.spillway.functions.api.Invocation;
 import io.spillway.functions.api.Outcome.Status;
 import io.spillway.functions.api.UsageSource;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The committed modules. */
+@Tag("slow")
 class ExamplesTest {
     @AutoClose
     final RuntimeFixture node = new RuntimeFixture(128 << 20);

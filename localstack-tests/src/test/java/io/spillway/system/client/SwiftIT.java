@@ -68,7 +68,6 @@ class SwiftIT {
     }
 
     @Test
-    @Tag("faults")
     void aSecondarySiteHasTokensMetadataAndLargeObjectsAndRefusesWrites() throws Exception {
         Path second = folder.resolve("second");
         try (ApplianceProcess node = start();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The contract on a bucket that never had versions. */
-@Tag("faults") // The other kinds of buckets pass the same contract in a plain run.
+@Tag("faults") // The other kinds of buckets pass the same contract in CI.
 @ExtendWith(WithLocalStack.class)
 final class PlainBucketIT implements CloudStoreContract {
     private CloudStore store;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The contract on a service that decides no conditions, as B2 and older S3 do. */
-@Tag("faults") // The other kinds of buckets pass the same contract in a plain run.
+@Tag("faults") // The other kinds of buckets pass the same contract in CI.
 @ExtendWith(WithLocalStack.class)
 final class UnconditionalBucketIT implements CloudStoreContract {
     private CloudStore store;

@@ -25,7 +25,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The tagger example across crashes, changes of leader and a failover. A run-time quota of zero builds each backlog. */
-@Tag("faults")
 class FunctionTriggersIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -59,6 +58,7 @@ class FunctionTriggersIT {
     }
 
     @Test
+    @Tag("faults")
     void aNewLeaderSpreadsTheBacklogOverTheRemainingNodes() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3); S3Client s3 = nodes.atOneName()) {
             s3.createBucket(request -> request.bucket("photos"));
@@ -82,6 +82,7 @@ class FunctionTriggersIT {
     }
 
     @Test
+    @Tag("faults")
     void aSecondarySiteRunsNothingUntilItIsPromoted() throws Exception {
         Path data = folder.resolve("second");
         try (Nodes first = Nodes.start(folder, 1);

@@ -35,7 +35,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The procedures of docs/recovery.md, with erasure-coded objects: each needs the volumes of two nodes. */
-@Tag("faults")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class LostClusterIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -122,6 +121,7 @@ class LostClusterIT {
     }
 
     @Test
+    @Tag("faults")
     void oneSurvivorContinuesAndTheOthersReturnOnlyWithTheirVolumes() throws Exception {
         Path data = nodes.data(0);
         try (Bucket bucket = nodes.bucket(0, "data")) {
@@ -205,6 +205,7 @@ class LostClusterIT {
     }
 
     @Test
+    @Tag("faults")
     void aCorruptNodeIsRemovedAndRevokedAndItsVolumeJoinsAgain() throws Exception {
         assertThat(nodes.node(2).stop()).isZero();
         Files.write(nodes.data(2).resolve("directory/directory.db"), new byte[8192]);

@@ -7,13 +7,11 @@ import java.util.Random;
 
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.mount.MountProcess;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-@Tag("faults")
 class MountFailoverIT {
     @Test
     void aFileIsWrittenAcrossTheLossOfTheLeader(@TempDir Path folder) throws Exception {

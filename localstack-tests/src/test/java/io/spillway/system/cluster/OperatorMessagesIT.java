@@ -18,7 +18,7 @@ import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.regions.Region;
@@ -28,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Operators learn what happened, on whichever node, and clients learn no more than they need. */
+@Order(1)
 class OperatorMessagesIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -74,7 +75,6 @@ class OperatorMessagesIT {
     }
 
     @Test
-    @Tag("faults")
     void theAuditLogAndRefusedAccessLogsAreReportedFromAllNodes() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3)) {
             int leader = nodes.leader(0);

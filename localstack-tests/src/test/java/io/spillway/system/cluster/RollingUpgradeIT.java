@@ -18,7 +18,7 @@ import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.release.Release;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** This build beside the last release, which is built from the repository's history. */
-@Tag("releases")
+@Order(1)
 class RollingUpgradeIT {
     @TempDir
     Path folder;

@@ -162,6 +162,7 @@ class ThreeNodesIT {
     }
 
     @Test
+    @Tag("journey")
     void theLeaderMayFail() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3)) {
             try (Bucket bucket = nodes.bucket(1, BUCKET)) {
@@ -229,7 +230,6 @@ class ThreeNodesIT {
     }
 
     @Test
-    @Tag("faults")
     void whatWasOnOneNodeIsSoonOnTwo() throws Exception {
         byte[] bytes = new byte[3_000_000];
         random.nextBytes(bytes);

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.Poll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code ./spillway demo} as its users start it. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Order(1)
 class DemoIT {
     private static final Path LAUNCHER = Path.of("..", "spillway").toAbsolutePath().normalize();
     private static final Duration TOUR = Duration.ofMinutes(20);
@@ -56,6 +58,7 @@ class DemoIT {
 
     /** The demo checks each step itself; this test checks that it reports them all, and that its hints work. */
     @Test
+    @Tag("journey")
     void theTourEndsWellAndTheApplianceStaysUntilASignal() throws Exception {
         try (Demo demo = Demo.onItsOwnFiles(folder)) {
             Poll.awaitThat("the end of the tour", TOUR,
@@ -89,7 +92,6 @@ class DemoIT {
     }
 
     @Test
-    @Tag("faults")
     void anArchiveMovesToAzure() throws Exception {
         assertThat(tourOfAnArchive("--cloud", "azure")).contains("Start Azurite", "--type azure");
     }
@@ -105,7 +107,6 @@ class DemoIT {
     }
 
     @Test
-    @Tag("faults")
     void scrambledFilesAreRolledBackAndADestroyedNodeKeepsItsRecoveryPoint() throws Exception {
         try (Demo demo = Demo.start(folder, "--protect", "--exit")) {
             assertThat(demo.end(TOUR)).as(demo.output()).isZero();
@@ -147,7 +148,7 @@ class DemoIT {
 
     @ParameterizedTest
     @CsvSource({"localstack,Start LocalStack", "b2,Start the Backblaze B2 simulator"})
-    @Tag("faults") // a minute each, of a tour that the plain run gives on a folder
+    @Tag("faults") // a minute each, of a tour that CI gives on a folder
     void theTourIsTheSameOnACloud(String cloud, String start) throws Exception {
         assertThat(tourOfAnArchive("--cloud", cloud)).contains(start, "is bucket spillway-demo at http://127.0.0.1:");
     }
@@ -166,7 +167,6 @@ class DemoIT {
     }
 
     @Test
-    @Tag("faults")
     void aTreeOutlivesBothSitesAndWhatWasNeverTieredIsNamed() throws Exception {
         for (String old : List.of("README.md", "small/one.txt", "large/three hundred.jpg")) {
             Files.setLastModifiedTime(folder.resolve("files").resolve(old),

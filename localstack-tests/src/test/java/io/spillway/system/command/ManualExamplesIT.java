@@ -35,6 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * the default addresses, {@code /tmp} and {@code /mnt} are replaced.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(1)
 final class ManualExamplesIT {
     private static final Pattern SCRIPT = Pattern.compile("(?s)```sh tested\n(.*?)```");
     private static final Pattern FILE = Pattern.compile("(?s)```yaml ([\\w.-]+)\n(.*?)```");

@@ -2,7 +2,7 @@ package io.spillway.system.crash;
 
 /** How long a fault test goes on, and the seed that repeats its choices (but not its timing). */
 public final class Rounds {
-    /** Of every plain build: enough to see that the fault is still met, and survived. */
+    /** In CI: enough to see that the fault is still met, and survived. */
     static final int FEW = 1;
 
     private Rounds() {}

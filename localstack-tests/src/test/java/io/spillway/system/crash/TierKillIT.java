@@ -46,7 +46,7 @@ class TierKillIT {
         policy = PolicyRuns.everything(launch.data(), folder, target.name());
     }
 
-    /** A plain run ends processes at every other step of a move instead: see the crash matrix. */
+    /** CI ends processes at every other step of a move instead: see the crash matrix. */
     @Test
     @Tag("faults")
     void acknowledgedObjectsOutliveKillsWhileTheyMove() throws Exception {

@@ -55,7 +55,6 @@ class IamIT {
     }
 
     @Test
-    @Tag("faults")
     void aRestoreBringsIdentitiesBack() throws Exception {
         Path data = folder.resolve("data");
         Path cold = folder.resolve("cold");
@@ -82,7 +81,6 @@ class IamIT {
     }
 
     @Test
-    @Tag("faults")
     void aStandbyGetsTheUsersOfAnAccountWithoutKeysOrBuckets() throws Exception {
         Path data = folder.resolve("paris");
         Path there = folder.resolve("lyon");

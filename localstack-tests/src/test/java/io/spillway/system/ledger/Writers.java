@@ -44,8 +44,12 @@ public final class Writers implements AutoCloseable {
      */
     public record Pace(int writers, int keysEach, Duration rest) {
         public static final Pace HURRIED = new Pace(8, 12, Duration.ZERO);
-        /** Objects live long enough to be moved elsewhere, and are overwritten meanwhile. */
-        public static final Pace CALM = new Pace(4, 40, Duration.ofMillis(40));
+        /**
+         * Objects live long enough to be moved elsewhere, and are overwritten meanwhile. Outside the profile faults, the
+         * writers leave the processors to the node whose start the test awaits.
+         */
+        public static final Pace CALM = new Pace(4, 40,
+                Duration.ofMillis(Boolean.getBoolean("spillway.faults") ? 40 : 500));
     }
 
     private Writers(AcknowledgedWrites ledger, Door door, Pace pace) {

@@ -19,7 +19,6 @@ import static io.spillway.system.namespace.Tenant.curl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** One namespace changes its primary while the others keep theirs. */
-@Tag("faults")
 class NamespaceFailoverIT {
     private static final String REGION = "us-east-1";
     private static final String LARGE = "x".repeat(300_000);
@@ -44,6 +43,7 @@ class NamespaceFailoverIT {
     }
 
     @Test
+    @Tag("faults")
     void aNamespaceSwitchesOverFailsOverAndComesBackAlone() throws Exception {
         Launch first = Launch.on(folder.resolve("a"));
         Launch second = Launch.on(folder.resolve("b")).atPort(Nodes.freePorts());
@@ -145,6 +145,7 @@ class NamespaceFailoverIT {
     }
 
     @Test
+    @Tag("faults")
     void aClusterTakesOverANamespaceAfterLosingItsLeader() throws Exception {
         Path data = folder.resolve("first");
         try (var first = ApplianceProcess.start(Launch.on(data)); Nodes nodes = Nodes.start(folder, 3)) {

@@ -105,7 +105,7 @@ final class Console implements AutoCloseable {
             page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(theme));
             int number = 0;
             for (Map.Entry<String, String> one : new TreeMap<>(pages).entrySet()) {
-                // In a plain build each page is seen in one theme, which saves a minute.
+                // In CI each page is seen in one theme, which saves a minute.
                 if (number++ % 2 == (theme == ColorScheme.LIGHT ? 0 : 1) && !whole) {
                     continue;
                 }

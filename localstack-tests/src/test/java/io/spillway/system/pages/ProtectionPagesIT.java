@@ -15,6 +15,7 @@ import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.function.CommandLine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ class ProtectionPagesIT {
     private static final String ODD = "<img src=x> a+b&c%.txt";
 
     @Test
+    @Tag("journey")
     void aWaveIsFoundAndRolledBack(@TempDir Path folder) throws Exception {
         Path data = folder.resolve("data");
         try (Console console = Console.open();

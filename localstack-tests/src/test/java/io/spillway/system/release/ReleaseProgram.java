@@ -354,20 +354,29 @@ final class ReleaseProgram {
         return answer;
     }
 
-    private byte[] execute(String words, String... arguments) throws Exception {
-        List<String> command = PackagedAppliance.command(lib,
-                words.equals("restore") ? PackagedAppliance.Cache.STARTUP : PackagedAppliance.Cache.COMMANDS,
-                List.of("-XX:+UseSerialGC"));
-        command.addAll(List.of(words.split(" ", -1)));
-        command.addAll(List.of(arguments));
+    private String execute(String words, String... arguments) throws Exception {
+        List<String> line = Stream.concat(Stream.of(words.split(" ", -1)), Stream.of(arguments)).toList();
+        boolean isRestore = words.equals("restore");
+        CommandProcess done = lib.equals(PackagedAppliance.lib()) && !isRestore
+                ? CommandProcess.within(line.stream().map(this::resolved).toArray())
+                : runProcess(isRestore ? PackagedAppliance.Cache.STARTUP : PackagedAppliance.Cache.COMMANDS, line);
+        assertThat(done.code()).as("spillway %s said: %s", words, done.err() + done.out()).isIn(0, 4);
+        transcript.add(words + " exit " + done.code());
+        return done.out();
+    }
+
+    /** A command in this process has another working directory. */
+    private Object resolved(String argument) {
+        return argument.matches("data|recovery-key|.*\\.yaml") ? folder.resolve(argument) : argument;
+    }
+
+    private CommandProcess runProcess(PackagedAppliance.Cache cache, List<String> line) throws Exception {
+        List<String> command = PackagedAppliance.command(lib, cache, List.of("-XX:+UseSerialGC"));
+        command.addAll(line);
         Process process = new ProcessBuilder(command).directory(folder.toFile())
                 .redirectError(folder.resolve("err").toFile()).start();
-        byte[] out = process.getInputStream().readAllBytes();
-        int code = process.waitFor();
-        assertThat(code).as("spillway %s said: %s", words,
-                Files.readString(folder.resolve("err")) + new String(out, StandardCharsets.UTF_8)).isIn(0, 4);
-        transcript.add(words + " exit " + code);
-        return out;
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new CommandProcess(process.waitFor(), out, Files.readString(folder.resolve("err")));
     }
 
     private void note(String path, JsonNode value) {

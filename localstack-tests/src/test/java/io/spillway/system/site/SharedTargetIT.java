@@ -40,8 +40,6 @@ import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Two packaged appliances with one target: the second one needs no room for what is there. */
-@ExtendWith(WithLocalStack.class)
-@Tag("faults") // PointersTest covers most of it
 class SharedTargetIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String BUCKET = "films";
@@ -50,6 +48,7 @@ class SharedTargetIT {
     Path folder;
 
     @Test
+    @Tag("journey")
     void theSecondSiteReadsTheTargetAndTakesItOverWhenTheFirstIsLost() throws Exception {
         String[] haste = {"metachunk.size=1MiB", "tier.release-grace=1s", "tier.garbage-grace=2s",
                 "tier.longest-upload=1s", "tier.interval=200ms"};
@@ -114,6 +113,8 @@ class SharedTargetIT {
 
     /** Whoever breaks in at the second site cannot harm what is in the target. */
     @Test
+    @Tag("faults")
+    @ExtendWith(WithLocalStack.class)
     void theSecondSiteNeedsNoMoreThanToReadABucketOfS3(LocalStack cloud) throws Exception {
         String[] haste = {"tier.release-grace=1s", "tier.garbage-grace=2s", "tier.interval=200ms"};
         Launch first = Launch.on(folder.resolve("a")).with(haste);

@@ -8,7 +8,6 @@ import io.spillway.cluster.api.state.StateKind;
 import io.spillway.system.cluster.Nodes;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -122,7 +121,6 @@ class EveryStateIT extends SiteScenario {
     }
 
     @Test
-    @Tag("faults")
     void nothingIsLostOrRevivedWithTheLeader() throws Exception {
         Nodes nodes = Nodes.start(folder, 3);
         open.push(nodes);

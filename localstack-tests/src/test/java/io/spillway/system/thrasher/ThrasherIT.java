@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.release.Release;
 import io.spillway.system.thrasher.Plan.Feature;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The fixed seeds of CI, or those that the properties in docs/thrasher.md choose. */
-@Tag("faults")
+@Order(1)
 class ThrasherIT {
     private static final String FIXED_SEEDS = "779,152";
     /** Its one step replicates, tiers, reads and recalls a large object across a line with faults. */

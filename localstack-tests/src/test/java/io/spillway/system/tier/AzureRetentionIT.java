@@ -11,10 +11,8 @@ import javax.net.ServerSocketFactory;
 
 import io.spillway.cloud.azure.fake.FakeAzure;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 
 /** Locks and a restore after an attack, on the fake of a container with version-level immutability. */
-@Tag("faults")
 final class AzureRetentionIT extends RetentionTierIT.Scenario {
     @AutoClose
     private final FakeAzure cloud = new FakeAzure(InstantSource.system(), ServerSocketFactory.getDefault());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The tier's promises on Azurite. */
 @ExtendWith(WithAzurite.class)
-@Tag("faults") // AzureTargetIT covers the main job in the plain run
+@Tag("faults") // AzureTargetIT covers the main job in CI
 class AzureTierIT extends TierContract {
     private final String prefix = UUID.randomUUID() + "/";
     private final Azurite azurite;

@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Objects go from a bucket of S3, {@code cold}, to one of B2, {@code deep}, and back. */
 @ExtendWith({WithLocalStack.class, WithB2Simulator.class})
-@Tag("faults") // BetweenTargetsTest does the same with two folders in the plain run
+@Tag("faults") // BetweenTargetsTest does the same with two folders in CI
 class CloudToCloudIT extends TierScenario {
     private final String bucket = "between-" + UUID.randomUUID();
     private final Map<String, byte[]> put = new TreeMap<>();

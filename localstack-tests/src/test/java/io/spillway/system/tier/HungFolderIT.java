@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.mount.MountProcess;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -67,7 +66,6 @@ class HungFolderIT extends TierScenario {
     }
 
     @Test
-    @Tag("faults")
     void aHungShareHoldsUpNoOtherTransfer() throws Exception {
         Path nas = Files.createSymbolicLink(folder.resolve("nas"), Files.createDirectory(folder.resolve("disk")));
         launch = launch.with("export.folders=" + folder);

@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Copies in a bucket with versions, {@code cold}, and in a plain folder, {@code near}. */
 @ExtendWith(WithLocalStack.class)
-@Tag("faults") // PairTierIT does the same with two folders in the plain run
+@Tag("faults") // PairTierIT does the same with two folders in CI
 class PairWithBucketIT extends TierScenario {
     private final String bucket = "pair-" + UUID.randomUUID();
     private final Map<String, byte[]> put = new TreeMap<>();

@@ -113,6 +113,7 @@ final class RetentionTierIT {
         }
 
         @Test
+        @Tag("faults")
         void whatARestoreNeedsIsLockedUntilTheLatestRetentionAndSurvives() throws Exception {
             addTarget();
             putRetained(ObjectLockMode.COMPLIANCE);

@@ -71,6 +71,7 @@ abstract class TierContract extends TierScenario {
     }
 
     @Test
+    @Tag("journey")
     void readersNoticeNothing() throws Exception {
         byte[] film = random(3 * MIB + 12_345, 1);
         byte[] parts = random(11 * MIB, 2);

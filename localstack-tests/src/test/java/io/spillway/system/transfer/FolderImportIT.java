@@ -28,6 +28,7 @@ import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -35,7 +36,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.S3Object;
-import software.amazon.awssdk.services.s3.model.Tag;
 
 import static io.spillway.system.transfer.Operator.OLD;
 import static io.spillway.system.transfer.Operator.bytes;
@@ -84,6 +84,7 @@ class FolderImportIT {
     }
 
     @Test
+    @Tag("journey")
     void filesKeepTheirAgeAndWhatThePlanPromisesMoves() throws Exception {
         for (int i = 0; i < 22; i++) {
             oldFile(share, "2015/" + i + ".jpg", 20_000);
@@ -115,6 +116,7 @@ class FolderImportIT {
     }
 
     @Test
+    @Tag("journey")
     void anOddTreeComesBackAsItWas() throws Exception {
         oldFile(share, "a/b/large", 9 << 20);
         sh(share,
@@ -149,7 +151,7 @@ class FolderImportIT {
             oldFile(share, name, 100);
         }
         operator.ask("import", share, "again", "--exclude", "*.tmp", "--wait");
-        Tag keep = Tag.builder().key("keep").value("yes").build();
+        var keep = software.amazon.awssdk.services.s3.model.Tag.builder().key("keep").value("yes").build();
         s3.putObjectTagging(request -> request.bucket("again").key("chmod").tagging(tags -> tags.tagSet(keep)));
         sh(share, "echo more >> edited; chmod 700 chmod; rm deleted; echo new > new");
         Files.setLastModifiedTime(Files.write(share.resolve("rotten"), bytes("other", 100)), FileTime.from(OLD));
@@ -222,7 +224,7 @@ class FolderImportIT {
     }
 
     @Test
-    @org.junit.jupiter.api.Tag("faults")
+    @Tag("faults")
     void anImportBringsBackWhatARestoreHasLost() throws Exception {
         oldFile(share, "small", 10_000);
         oldFile(share, "chunked", 100_000);

@@ -165,7 +165,6 @@ abstract class S3ImportContract {
 
     /** The versions of one key span two pages of the listing, and the kill comes in their middle. */
     @Test
-    @org.junit.jupiter.api.Tag("faults") // a thousand objects, and a restart
     void versionsStayInOrderThroughAKillAndANewMasterKey() throws Exception {
         assumeTrue(keepsVersions(), "the source keeps no versions");
         try (S3Client source = source()) {

@@ -27,6 +27,7 @@ import io.spillway.policy.language.ConditionLanguage.Compiled;
 import io.spillway.policy.language.RandomConditions;
 import io.spillway.policy.scope.Glob;
 import io.spillway.policy.scope.Scope;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,6 +46,7 @@ class OutlookTest {
     /** Every change of a verdict lies at, or a nanosecond after, a start of a fact plus a duration of the grammar. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("slow")
     void theOutlookSaysAtEveryInstantWhatTheEvaluatorSaysThen(long seed) {
         RandomConditions random = new RandomConditions(seed);
         PolicyVersion version = policy(random);

@@ -43,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Objects that are in the target {@code cold} go to {@code deep}: twelve small ones of one pack, and {@code k}, which is large. */
+@Tag("slow")
 class BetweenTargetsTest extends EngineScenario {
     private static final int SMALL = 12;
 

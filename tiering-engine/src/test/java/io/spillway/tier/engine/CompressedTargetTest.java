@@ -31,12 +31,14 @@ import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.target.Compression;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Text and random bytes, small and large, on their way to targets that get them compressed or as they are. */
+@Tag("slow")
 class CompressedTargetTest extends EngineScenario {
     private static final int SMALL = 10;
     /** Three blocks and a bit. */

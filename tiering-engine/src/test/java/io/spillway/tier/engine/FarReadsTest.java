@@ -23,6 +23,7 @@ import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.line.TransferMemory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Concurrent ranges and read-ahead, without a cache. */
+@Tag("slow")
 class FarReadsTest extends FarTargetScenario {
     private static final int OBJECTS = 400;
     private static final int LENGTH = 10_000;

@@ -10,11 +10,13 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code cold} takes what it is sent and answers nothing, while {@code deep} is well. */
+@Tag("slow")
 class HangingTargetTest extends EngineScenario {
     private static final PolicyVersion BOTH = Policies.version(2, """
             apiVersion: spillway/v1

@@ -60,6 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Objects stand in a target under their own names, where each write is a version and others may write too. */
+@Tag("slow")
 class NativeLayoutTest extends EngineScenario {
     private static final CloudKey K = new CloudKey("objects/raw-2026/k");
 

@@ -35,6 +35,7 @@ import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -666,6 +667,7 @@ class PacksTest extends EngineScenario {
     /** Whatever comes after the step does not happen any more, until the node is opened again. */
     @ParameterizedTest
     @MethodSource("steps")
+    @Tag("slow")
     void aNodeThatEndsAtAStepLosesNothing(Step step, Side side) throws Exception {
         node.close();
         var dead = new AtomicInteger();

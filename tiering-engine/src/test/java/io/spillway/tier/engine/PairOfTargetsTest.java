@@ -32,6 +32,7 @@ import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A rule keeps copies in {@code cold} and {@code deep}: of ten small objects in one pack, and of {@code k}, which is large. */
+@Tag("slow")
 class PairOfTargetsTest extends EngineScenario {
     private final Map<String, byte[]> put = new TreeMap<>(Map.of("k", BYTES));
 

@@ -18,6 +18,7 @@ import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +45,7 @@ class ReleaseBackupsTest extends EngineScenario {
 
     /** Each batch of releases once sent the whole file. */
     @Test
+    @Tag("slow")
     void manyReleasesSendOneBackup() throws Exception {
         for (int i = 0; i < 600; i++) {
             node.put("many/" + i, bytes(i, 10));

@@ -26,6 +26,7 @@ import io.spillway.tier.target.Target;
 import io.spillway.tier.target.TargetCircuitBreaker;
 import io.spillway.tier.target.TargetWatch;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -130,6 +131,7 @@ class TargetWatchTest extends EngineScenario {
     }
 
     @Test
+    @Tag("slow")
     void aTargetThatHangsIsToldOfAndKeepsNoOtherFromBeingLookedAt() throws Exception {
         var answers = new Semaphore(0);
         var looks = new AtomicInteger();

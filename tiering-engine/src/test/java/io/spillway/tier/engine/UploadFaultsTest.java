@@ -18,6 +18,7 @@ import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.transition.GarbageNote.RemoteAttempt;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 /** Uploads that meet something under their key, are overtaken, or take long. */
+@Tag("slow")
 class UploadFaultsTest extends EngineScenario {
     /** The larger ones are sent in parts. */
     @ParameterizedTest

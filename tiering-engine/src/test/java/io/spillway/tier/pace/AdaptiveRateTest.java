@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.tier.pace.AdaptiveRate.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,6 +61,7 @@ class AdaptiveRateTest {
 
     @ParameterizedTest
     @CsvSource({"40, 0.3", "400, 0.05", "400, 0.3", "400, 0.8", "4000, 0.3"})
+    @Tag("slow")
     void clientsKeepTheirLatencyAndMovesTakeWhatIsLeft(double requestsASecond, double knee) {
         // Clients that never rest: the quiet latency has to be measured in the pauses.
         Run beside = run(900, requestsASecond, knee, true);

@@ -60,6 +60,7 @@ import io.spillway.tier.run.RunRequest;
 import org.assertj.core.api.SoftAssertions;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -71,6 +72,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * steps, and moves run one at a time, so the counts do not depend on the machine's speed. As the estimate assumes, an operator
  * releases the brake at once, and a required site has every copy.
  */
+@Tag("slow")
 class PlanBillAndRunTest {
     private static final ZonedDateTime FROM = ZonedDateTime.parse("2030-11-19T02:00:00Z");
     private static final int MONTHS = 3;

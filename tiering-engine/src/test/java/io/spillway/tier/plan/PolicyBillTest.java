@@ -27,12 +27,14 @@ import io.spillway.tier.node.TestNode;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Enough objects for several parts of a bucket and several pages of each. */
+@Tag("slow")
 class PolicyBillTest {
     private static final int OBJECTS = 2_600;
 

@@ -23,12 +23,14 @@ import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.node.FaultyCloud;
 import io.spillway.tier.node.FolderTarget;
 import io.spillway.tier.node.TestNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Requests that need not wait for each other: the target answers none of them until several have arrived. */
+@Tag("slow")
 class OverlappingRequestsTest extends RestoreScenario {
     private static final int BUCKETS = 20;
 

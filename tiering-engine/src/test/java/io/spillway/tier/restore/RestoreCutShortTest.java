@@ -14,6 +14,7 @@ import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A process of its own restores and ends in the middle; no node starts on what it left, and another restore does it. */
+@Tag("slow")
 class RestoreCutShortTest {
     private static final long CHILD_SECONDS = 300;
     private static final byte[] BYTES = "once remote, always readable".repeat(5000)

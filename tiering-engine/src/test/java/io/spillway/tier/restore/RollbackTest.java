@@ -35,6 +35,7 @@ import io.spillway.tier.protect.Wave;
 import io.spillway.tier.run.RunRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,6 +101,7 @@ class RollbackTest extends ProtectedScenario {
     /** Rollbacks are among the changes, so later ones undo and redo them. */
     @ParameterizedTest
     @CsvSource({"1,false", "2,false", "3,true", "4,true"})
+    @Tag("slow")
     void everyMomentComesBackAfterAnyChanges(long seed, boolean versioned) throws Exception {
         var random = new Random(seed);
         change(random, false);

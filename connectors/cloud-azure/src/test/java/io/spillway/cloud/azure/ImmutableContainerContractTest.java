@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** The contracts in an account with versioning and version-level immutability, which Azurite lacks. */
+@Tag("slow")
 final class ImmutableContainerContractTest extends FakeScenario
         implements
             ReadContract,
@@ -36,7 +37,7 @@ final class ImmutableContainerContractTest extends FakeScenario
     }
 
     @Nested
-    @Tag("faults") // the plain run has these on Azurite
+    @Tag("faults") // CI has these on Azurite
     final class LargePuts implements LargePutContract {
         @Override
         public CloudStore store() {

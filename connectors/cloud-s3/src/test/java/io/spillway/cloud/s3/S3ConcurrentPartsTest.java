@@ -22,6 +22,7 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.line.Lane;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -56,6 +57,7 @@ class S3ConcurrentPartsTest {
     }
 
     @Test
+    @Tag("slow")
     void aSilentCompletionIsNotRepeatedWhileItRuns() throws Exception {
         Duration silence = Duration.ofSeconds(3);
         AtomicInteger completions = new AtomicInteger();

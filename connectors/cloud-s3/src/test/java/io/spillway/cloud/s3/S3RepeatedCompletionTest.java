@@ -14,6 +14,7 @@ import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
 import io.spillway.cloud.s3.ScriptedServer.Answer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Each script answers an upload of one part: its start, the part, the completions, any GET, and HEAD. */
+@Tag("slow")
 class S3RepeatedCompletionTest {
     private static final CloudKey KEY = new CloudKey("a");
     private static final int LENGTH = (int) CloudStore.MULTIPART_THRESHOLD;

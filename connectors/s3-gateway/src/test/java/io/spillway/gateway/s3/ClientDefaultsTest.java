@@ -18,6 +18,7 @@ import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -161,6 +162,7 @@ class ClientDefaultsTest {
 
     /** pyarrow gives up after three seconds without a byte, boto3 after sixty. */
     @Test
+    @Tag("slow")
     void aLongCopyGivesSignsOfLife() throws IOException {
         ObjectStore store = GatewayFixture.store();
         ObjectStore slow = (ObjectStore) Proxy.newProxyInstance(getClass().getClassLoader(),
@@ -196,6 +198,7 @@ class ClientDefaultsTest {
 
     /** Under the status 200, Java's SDK would not try again for ServiceUnavailable. */
     @Test
+    @Tag("slow")
     void anOutageDuringALongCopyIsAnErrorThatClientsTryAgain() throws IOException {
         ObjectStore store = GatewayFixture.store();
         ObjectStore cutOff = (ObjectStore) Proxy.newProxyInstance(getClass().getClassLoader(),

@@ -17,6 +17,7 @@ import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.gateway.s3.http.GatewayLimits.Patience;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -381,6 +382,7 @@ class ConnectionsTest {
 
     /** They hold their places until they have stalled for too long, and would hold all of them. */
     @Test
+    @Tag("slow")
     void oneAccountsStalledPutsLeavePlacesForOthers() throws IOException {
         List<RawConnection> stalled = new ArrayList<>();
         try (GatewayFixture patient = GatewayFixture.start(GatewayFixture.store(),

@@ -16,6 +16,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.store.ClusterObjectStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.RenameObjectRequest;
@@ -25,6 +26,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The contract of docs/formats/file-extensions.md. */
+@Tag("slow")
 class FileExtensionsTest extends OnTieredNode {
     private String put(String key) {
         return s3.putObject(

@@ -9,11 +9,13 @@ import java.time.Clock;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Bodies larger than all the memory that the test has, heap and direct, pass through both ways. */
+@Tag("slow")
 class LargeBodiesTest {
     /** Heap and direct memory of a test are 512 MiB each at most. */
     private static final long SIZE = Long.getLong("spillway.test.body", 1536L << 20);

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.ObjectContent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Objects whose bytes are on the node's disk, which the system sends out of their files, over S3 on a real node. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "looks into /proc for files that are open")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class LocalObjectsTest extends OnTieredNode {
     private static final int BLOCK = ObjectContent.PREFERRED_BUFFER;
     /** Three metachunks, the last one of a block and a few bytes. */

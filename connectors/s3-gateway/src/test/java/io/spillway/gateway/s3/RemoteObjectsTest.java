@@ -29,6 +29,7 @@ import io.spillway.cloud.api.fault.FaultyCloudStore;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.gateway.s3.http.GatewayLimits;
 import io.spillway.line.Line;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -41,6 +42,7 @@ import software.amazon.awssdk.services.s3.model.ObjectAttributes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Objects whose bytes are in a target only, over S3, on a real node with a folder as its target. */
+@Tag("slow")
 class RemoteObjectsTest extends OnTieredNode {
     private static final int BLOCK = ObjectContent.PREFERRED_BUFFER;
     private static final byte[] BYTES = random(2 * TieredNode.METACHUNK + 300_000);

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Set;
 
 import io.spillway.cluster.api.object.ObjectStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -18,6 +19,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Copies and completions whose headers are sent before they end. */
+@Tag("slow")
 class SlowWritesTest {
     private static final String BUCKET = "bucket";
 

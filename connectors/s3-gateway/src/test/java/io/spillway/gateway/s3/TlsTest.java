@@ -18,6 +18,7 @@ import javax.net.ssl.TrustManagerFactory;
 import io.spillway.gateway.s3.http.GatewayLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The same service behind TLS, over a store whose bytes lie in files. */
+@Tag("slow")
 class TlsTest {
     @TempDir
     Path folder;

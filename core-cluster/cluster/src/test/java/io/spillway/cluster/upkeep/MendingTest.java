@@ -60,6 +60,7 @@ import io.spillway.cluster.directory.UpkeepCommand.TakeCopies.Exchange;
 import io.spillway.cluster.store.AccountAuthoriser;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** One node with two volumes: what is damaged or in the wrong place is put in order. */
+@Tag("slow")
 class MendingTest {
     private static final ContainerName BUCKET = new ContainerName("bucket");
     private static final RequestContext CONTEXT = new RequestContext(

@@ -30,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Kills a writing process again and again. What was answered must be there afterwards, or what the same writer tried
  * later; nothing older, nothing else, nothing twice.
  */
+@Tag("slow")
 class DirectoryCrashTest {
     private static final int CONTAINERS = 12;
     /** Lines of the child that are read before it is killed, at least. */

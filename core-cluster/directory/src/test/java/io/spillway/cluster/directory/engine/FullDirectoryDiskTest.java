@@ -43,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The directory on a disk that runs full: no answered operation is lost, and room that is made is all it takes. */
+@Tag("slow")
 class FullDirectoryDiskTest {
     private static final AccountName ACCOUNT = new AccountName("default");
     private static final int INLINE = 8000;

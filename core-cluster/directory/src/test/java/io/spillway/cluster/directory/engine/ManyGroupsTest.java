@@ -51,6 +51,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Directories in one process that outgrow the root group. */
+@Tag("slow")
 class ManyGroupsTest {
     private static final Duration NEVER = Duration.ofDays(1);
 
@@ -327,7 +328,6 @@ class ManyGroupsTest {
     }
 
     @Test
-    @Tag("faults")
     void aLostMemberIsReplacedAndReturnsWithoutItsReplicas() throws Exception {
         ContainerRef old = bucket(nodes.named("a"), "old");
         Node storage = grow("d");
@@ -356,7 +356,6 @@ class ManyGroupsTest {
     }
 
     @Test
-    @Tag("faults")
     void aGroupWithoutQuorumStopsOnlyItsOwnBucketsAndCanBeRecovered() throws Exception {
         bucket(nodes.named("a"), "old");
         Node storage = grow("d", "e");

@@ -48,6 +48,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Copies of the directory between real members, and what remains when members are lost. */
 @Timeout(300)
+@Tag("slow")
 class MemberRecoveryTest {
     @TempDir
     Path folder;

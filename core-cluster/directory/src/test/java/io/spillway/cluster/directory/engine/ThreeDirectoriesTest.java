@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("slow")
 class ThreeDirectoriesTest {
     private static final AccountName ACCOUNT = new AccountName("default");
     private static final long MUCH = 64 << 20;
