@@ -112,6 +112,11 @@ scriptName="$(basename "$0")"
 JAVA_HOME="$("$scriptDir/.mvn/find-jdk")"
 export JAVA_HOME
 
+# Ours: the settings of the user's own appliance must not reach the nodes and commands of the tests.
+for name in $(env | sed -n 's/^\(SPILLWAY_[A-Z0-9_]*\)=.*/\1/p'); do
+  [ "$name" = SPILLWAY_PYTHON ] || unset "$name"
+done
+
 # Ours: tests sync their files many thousand times, so they keep them in memory where there is room for them.
 if [ -w /dev/shm ] && [ "$(df -Pk /dev/shm | awk 'END { print int($4 / 1024 / 1024) }')" -ge 6 ]; then
   set -- -Dtests.folder=/dev/shm "$@"

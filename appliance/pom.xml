@@ -125,7 +125,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
-          <!-- The launcher takes every jar in the folder, also one that only an earlier build needed. The AOT caches hold for the earlier jars only. -->
+          <!-- Deletes the jars of an earlier build, since the launcher takes every jar in the folder, and the AOT caches that were trained on them. -->
           <execution>
             <id>forget-libraries</id>
             <phase>prepare-package</phase>

@@ -7,9 +7,10 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
+# A training in the background would disturb the first measurement.
+export SPILLWAY_BUILD=${SPILLWAY_BUILD:-wait}
 java=$(.mvn/find-jdk)/bin/java
-if ! compgen -G "appliance/target/spillway/lib/appliance-*.jar" >/dev/null || ! compgen -G "bench/target/bench-*.jar" >/dev/null ||
-  [[ ${SPILLWAY_BUILD:-auto} != never && ! -e appliance/target/spillway/startup.aot ]]; then
+if ! compgen -G "appliance/target/spillway/lib/appliance-*.jar" >/dev/null || ! compgen -G "bench/target/bench-*.jar" >/dev/null; then
   echo "bench: building first; a few minutes" >&2
   ./mvnw -B -ntp -q -pl appliance,bench -am package -Ptrain -DskipTests >&2
 fi

@@ -14,7 +14,7 @@
     <lint>all,-serial,-processing,-classfile,-path</lint>
     <!-- A folder for pictures of the pages; without it none are taken. -->
     <spillway.screenshots/>
-    <!-- Four classes share it, and some hold large objects. -->
+    <!-- Four test classes run at once in one JVM, and some hold large objects. -->
     <tests.heap>1g</tests.heap>
   </properties>
   <dependencies>

@@ -8,13 +8,18 @@ java=${1:?$usage}/bin/java tree=${2:?$usage} parent=${3:?$usage}
 # Appliances may start, and another training may run, while this one writes. So the caches get their names only when complete.
 mkdir -p "$parent"
 work=$(mktemp -d "$parent/run.XXXXXX")
-trap 'jobs -p | xargs -r kill -9; rm -rf "$work"' EXIT
+# Job control gives the JVM and its children a process group, so that one signal ends them all.
+set -m
+trap 'for group in $(jobs -p); do kill -9 -- "-$group" 2>/dev/null || true; done; rm -rf "$work"' EXIT
+
+# The user's settings, such as addresses, belong to the real appliance.
+unset "${!SPILLWAY_@}"
 
 # No machine code in the cache: it would crash a processor with fewer features.
 "$java" -XX:+UseSerialGC -Xmx512m "-XX:AOTCacheOutput=$work/startup.aot" -Xlog:disable -Xlog:all=error:stderr \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching "-Dspillway.training.seconds=${4:-0}" \
     --add-exports=java.base/jdk.internal.module=ALL-UNNAMED \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$tree/lib/*" \
-    io.spillway.appliance.training.Training "$work/appliance" "$work/commands.aot" &
+    io.spillway.appliance.training.Training "$work/appliance" "$work/commands.aot" </dev/null &
 wait $!
 find "$work" -maxdepth 1 -name '*.aot' -exec mv -f {} "$tree" ';'

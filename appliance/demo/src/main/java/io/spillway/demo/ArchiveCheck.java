@@ -54,7 +54,8 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
 
     /** Compares regular files, except those with the given keys. The bytes of links are compared after an export. */
     String readBack(Set<String> lost) throws DemoException {
-        return each("Reading objects", (name, seen) -> {
+        LongAdder compared = new LongAdder();
+        each("Reading objects", (name, seen) -> {
             if (lost.contains(name.key())) {
                 return true;
             }
@@ -63,29 +64,41 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
             if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) {
                 return true;
             }
+            compared.increment();
             try (InputStream bytes = Files.newInputStream(file)) {
                 return Fingerprint.digest(bytes).equals(read);
             }
-        }) + " objects compared by SHA-256: %,d lost, 0 changed.".formatted(lost.size());
+        });
+        return "%,d objects compared by SHA-256: %,d lost, 0 changed.".formatted(compared.sum(), lost.size());
     }
 
     /** Fails unless the export has every file of the source, and every object equals its original. */
     String compareWith(Path exported) throws DemoException, IOException {
         requireEveryFile(source, exported);
-        return each("Comparing files", (name, _) -> isSameFile(below(source.root(), name), below(exported, name)))
-                + " exported files have the contents, times and modes of their originals, and none is missing.";
+        each("Comparing files", (name, _) -> isSameFile(below(source.root(), name), below(exported, name)));
+        return "%,d exported files have the contents, times and modes of their originals, and none is missing."
+                .formatted(objects);
     }
 
     /** Walks the source, because a listing of the bucket cannot show a file that was never imported. */
     static void requireEveryFile(SourceTree source, Path exported) throws DemoException, IOException {
         List<Path> missing = new ArrayList<>();
+        List<Path> unreadable = new ArrayList<>();
         source.forEachFile((file, _) -> {
             if (missing.size() < SHOWN && !Files.isRegularFile(exported.resolve(file), NOFOLLOW_LINKS)) {
                 missing.add(file);
             }
+        }, file -> {
+            if (unreadable.size() < SHOWN) {
+                unreadable.add(file);
+            }
         });
         if (!missing.isEmpty()) {
             throw new DemoException("files are missing from the export, such as " + missing);
+        }
+        if (!unreadable.isEmpty()) {
+            throw new DemoException("files that this user cannot read were not imported, such as " + unreadable
+                    + "; make them readable, or name another folder with --from");
         }
     }
 
@@ -108,7 +121,7 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
     }
 
     /** Returns the number of objects, or fails at the first that differs. */
-    private String each(String what, Comparison comparison) throws DemoException {
+    private void each(String what, Comparison comparison) throws DemoException {
         LongAdder listed = new LongAdder();
         try (Narration.Count count = narration.count(what, objects)) {
             s3.eachPage(DemoPolicy.BUCKET, page -> {
@@ -127,7 +140,6 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
         if (listed.sum() != objects) {
             throw new DemoException(objects + " objects were imported, but " + listed.sum() + " are listed");
         }
-        return "%,d".formatted(objects);
     }
 
     private static void compare(Comparison comparison, Map.Entry<ObjectName, Seen> object) throws DemoException {

@@ -97,7 +97,7 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
         terminal.narration().line("""
                 Due, by the estimate     %s
                 Tiered, by S3 listing    %s
-                Stored in the target     %s, with metadata backups""".formatted(due, tiered,
+                Stored in the target     %s, compressed, with metadata backups""".formatted(due, tiered,
                 new DataSize(node.cloud().storedBytes())));
     }
 

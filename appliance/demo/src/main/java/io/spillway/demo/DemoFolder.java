@@ -150,8 +150,7 @@ record DemoFolder(Path path) {
                 try {
                     DataDirectory.claim(data).close();
                 } catch (DataDirectoryException e) {
-                    throw new DemoException("the last demo's node is still running: " + e.getMessage()
-                            + "; stop it, or name another folder with --data", e);
+                    throw new DemoException("the last demo's node is still running: " + e.getMessage(), e);
                 }
             }
         }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.spillway.demo.SourceFiles.Limits;
@@ -68,8 +69,13 @@ record SourceTree(Path root) {
         return bytes.sum();
     }
 
-    /** Visits each readable regular file by its relative path. The import itself reports what it cannot read. */
+    /** Visits each readable regular file by its relative path. */
     void forEachFile(BiConsumer<Path, BasicFileAttributes> visitor) throws IOException {
+        forEachFile(visitor, _ -> {});
+    }
+
+    /** @param unreadable receives the files and folders that this user may not read */
+    void forEachFile(BiConsumer<Path, BasicFileAttributes> visitor, Consumer<Path> unreadable) throws IOException {
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
@@ -80,12 +86,15 @@ record SourceTree(Path root) {
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 if (attributes.isRegularFile() && Files.isReadable(file)) {
                     visitor.accept(root.relativize(file), attributes);
+                } else if (attributes.isRegularFile()) {
+                    unreadable.accept(root.relativize(file));
                 }
                 return FileVisitResult.CONTINUE;
             }
 
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException e) {
+                unreadable.accept(root.relativize(file));
                 return FileVisitResult.CONTINUE;
             }
         });

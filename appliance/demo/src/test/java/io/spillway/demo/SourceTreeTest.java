@@ -60,6 +60,13 @@ class SourceTreeTest {
                 .isInstanceOf(DemoException.class).hasMessageEndingWith("[lost]");
     }
 
+    /** Root reads a folder whatever its mode, so this folder is unreadable because it is gone. */
+    @Test
+    void whatCannotBeReadIsNamedAsNotImported() {
+        assertThatThrownBy(() -> ArchiveCheck.requireEveryFile(new SourceTree(root.resolve("gone")), exported))
+                .isInstanceOf(DemoException.class).hasMessageContaining("were not imported");
+    }
+
     @Test
     void aCopyWithOneOtherByteDiffers() throws Exception {
         Path original = write("scan.tif", 2);

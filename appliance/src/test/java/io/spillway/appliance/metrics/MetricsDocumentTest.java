@@ -185,10 +185,9 @@ class MetricsDocumentTest {
                             """,
                     "sh", tools.toString()).orElse("no sh");
             if (!Files.exists(unpacked)) {
-                System.out
-                        .println("MetricsDocumentTest: no promtool here, so the alert rules were NOT checked; install "
-                                + "Prometheus. Debian's package could not be had: " + said);
-                Assumptions.abort("no promtool; install Prometheus");
+                assertThat(System.getenv("CI")).as("CI needs promtool, whose download failed: %s", said)
+                        .isNullOrEmpty();
+                Assumptions.abort("not run: promtool could not be downloaded; install Prometheus");
             }
         }
         return unpacked.toString();

@@ -138,7 +138,7 @@ class DemoIT {
                     "These files: .* %1$s:.* SCALED to 100 TiB .* %1$s:\\S+ \\$\\S+ \\$[1-9]".formatted(provider));
         }
         assertThat(text)
-                .containsSubsequence("is encrypted", "kill -9", "The kill interrupted the run", "recovery point",
+                .containsSubsequence("with encryption on", "kill -9", "The kill interrupted the run", "recovery point",
                         "kill -9", "rm -r", "backup restore", "Every imported file survived")
                 .containsPattern("Due, by the estimate (" + tiered + " objects, .*) Tiered, by S3 listing \\1 ")
                 .containsPattern(" (" + files + ") objects compared by SHA-256: 0 lost, 0 changed.* \\1 exported files"

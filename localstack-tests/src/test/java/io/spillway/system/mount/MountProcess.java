@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.server.NotInstalled;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,14 +53,15 @@ public final class MountProcess implements AutoCloseable {
     static void assumeFuse() throws IOException {
         Process probe = new ProcessBuilder("timeout", "120", "bash", "-ec",
                 """
-                        : <>/dev/fuse
-                        [[ $EUID != 0 ]] || unshare --mount true
+                        : <>/dev/fuse || exit 77
+                        [[ $EUID != 0 ]] || unshare --mount true || exit 77
                         command -v fusermount3 || apt-get -qq install fuse3 || { apt-get -qq update && apt-get -qq install fuse3; }
                         """)
                 .redirectErrorStream(true).start();
         String output = new String(probe.getInputStream().readAllBytes(), UTF_8);
-        assumeTrue(probe.onExit().join().exitValue() == 0,
-                "FUSE needs /dev/fuse, the permission to mount, and fuse3: " + output);
+        int exitCode = probe.onExit().join().exitValue();
+        assumeTrue(exitCode != 77, "not run: FUSE needs /dev/fuse and the permission to mount: " + output);
+        assumeTrue(exitCode == 0, () -> new NotInstalled("fuse3", output).skipReason());
     }
 
     public Path path(String name) {

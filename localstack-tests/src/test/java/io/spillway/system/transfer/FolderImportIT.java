@@ -141,7 +141,7 @@ class FolderImportIT {
                 .isZero();
         operator.ask("export", "odd", out, "--wait", "--checksum");
         assertThat(sh(out, LISTING)).isEqualTo(sh(share, LISTING));
-        sh(share, "diff -r --no-dereference -x pipe . " + out);
+        sh(share, "diff -r --no-dereference -x pipe . '" + out + "'");
         assertThat(objects(operator.ask("export", "odd", out, "--wait"), "/progress/copied")).isZero();
     }
 

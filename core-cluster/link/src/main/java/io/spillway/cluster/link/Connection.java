@@ -219,7 +219,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A format 25 server may close after a refusal without saying so. Later ones always send the header. */
+    /** A format 25 server may close after a refusal without saying so. Later servers always send "Connection". */
     private static boolean keepsAlive(HttpResponse head) {
         return head.status().codeClass() == HttpStatusClass.SUCCESS
                 ? HttpUtil.isKeepAlive(head)

@@ -43,7 +43,7 @@ final class Transport {
     private static final int SMALLEST_READ = 8 << 10;
     /** A chunk's checksums and description travel in a trailer. */
     private static final int MAX_HEADERS = 16 << 10;
-    /** For a caller to finish sending and read its response. A node closes as soon as it has. */
+    /** How long a caller may take to finish sending and read its response. A node closes its side at once. */
     private static final int LINGER_SECONDS = 30;
     private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, LOOPS, PAGE, CHUNK_ORDER,
             CACHED, 0, false);
