@@ -144,7 +144,10 @@ final class ReleaseProgram {
             restore.add("--yes");
         }
         Release.run(folder, "cp", "-a", PLAIN, "copy");
+        // From format 25 on, a restore also takes the other targets over, which would fence the recorded node.
+        Release.run(folder, "cp", "-a", targets(release).getLast(), "untouched");
         command("restore", "restored", restore.toArray(String[]::new));
+        Release.run(folder, "sh", "-ec", "rm -r $0; mv untouched $0", targets(release).getLast());
     }
 
     private void administer(ApplianceProcess appliance, S3Client s3) throws Exception {
@@ -235,6 +238,7 @@ final class ReleaseProgram {
 
     private void useLevel25(S3Client s3) throws Exception {
         command("target prices set", "data", PLAIN, "--storage", "0.0125");
+        command("backup", "data", "--to", ENCRYPTED);
         command("object link create", "data", LOCAL + "/chunked");
         s3.createBucket(request -> request.bucket(PROTECTED));
         Files.writeString(folder.resolve("safe.yaml"), """
@@ -261,12 +265,17 @@ final class ReleaseProgram {
         objects.addAll(StoredObjects.of(s3, PROTECTED));
     }
 
-    /** The transcript leaves these requests out, because their fields depend on timing. */
     private void awaitProtection(String what, Predicate<JsonNode> condition) throws IOException {
-        assertThat(Poll.until(Duration.ofMinutes(5), () -> Optional.of(new ObjectMapper().readTree(
-                CommandProcess.within("bucket", "protection", PROTECTED, "--json", "--data", folder.resolve("data"))
-                        .out()))
-                .filter(condition), () -> true)).as(what).isPresent();
+        await(what, condition, "bucket", "protection", PROTECTED);
+    }
+
+    /** The transcript leaves these requests out, because their fields depend on timing. */
+    private void await(String what, Predicate<JsonNode> condition, String... words) throws IOException {
+        Object[] line = Stream.concat(Stream.of(words), Stream.of("--json", "--data", "data")).map(this::resolved)
+                .toArray();
+        assertThat(Poll.until(Duration.ofMinutes(5),
+                () -> Optional.of(new ObjectMapper().readTree(CommandProcess.within(line).out())).filter(condition),
+                () -> true)).as(what).isPresent();
     }
 
     private void tier(S3Client s3) throws Exception {
@@ -294,6 +303,11 @@ final class ReleaseProgram {
                 command("recall --prefix none/", "data", target, "--wait");
             } else {
                 command("policy plan", "data", target + ".yaml");
+                if (target.equals(ENCRYPTED)) {
+                    // The node keeps its count of tiered bytes for some seconds.
+                    await("a count of the first target's bytes", bill -> !bill.path("targets").isEmpty(), "policy",
+                            "simulate", target + ".yaml");
+                }
                 command("policy simulate", "data", target + ".yaml");
                 command("policy apply", "data", target + ".yaml", "--yes");
                 command("policy run", "data", target, "--wait");

@@ -68,14 +68,17 @@ class ReleasedDataIT {
             }
         }
         if (release.format >= 25) {
-            assertLevel25State(release, appliance, "data");
+            assertEnteredPrices("data");
+            assertProtectedBucket(release, appliance);
             assertThat(ask("data", "job", "list", "--kind", "rollback").toString()).contains(ReleaseProgram.PROTECTED);
         }
     }
 
-    /** The state that backups of level 25 hold too. */
-    private void assertLevel25State(Release release, ApplianceProcess appliance, String data) throws IOException {
+    private void assertEnteredPrices(String data) throws IOException {
         assertThat(ask(data, "target", "prices", "entered").toString()).contains("0.0125");
+    }
+
+    private void assertProtectedBucket(Release release, ApplianceProcess appliance) throws IOException {
         try (S3Client s3 = client(appliance, "data")) {
             assertThat(StoredObjects.of(s3, ReleaseProgram.PROTECTED))
                     .isEqualTo(recorded(release, ReleaseProgram.PROTECTED));
@@ -186,8 +189,11 @@ class ReleasedDataIT {
                 assertLevel24State(appliance, "restored");
             }
             if (release.format >= 25) {
-                assertLevel25State(release, appliance, "restored");
-                assertHistoryRollsBack(s3, "restored");
+                assertEnteredPrices("restored");
+                if (target.equals(ReleaseProgram.PLAIN)) {
+                    assertProtectedBucket(release, appliance);
+                    assertHistoryRollsBack(s3, "restored");
+                }
             }
         }
     }
