@@ -95,19 +95,8 @@
     <lint>all,-serial,-processing,-classfile</lint>
     <!-- Keeps JDK 25 quiet: SQLite, Netty and zstd load native code, protobuf still uses Unsafe. -->
     <jvm.quiet>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.quiet>
-    <!-- Tests and their nodes are short-lived, so the second compiler would cost a quarter of their CPU time and never repay it.
-         Only its code uses the processor's instructions for AES-GCM and digests, though. So its thresholds are out of reach
-         for all other methods, and the first compiler collects no profiles for it. -->
-    <tests.compilers>
-      -XX:+UnlockDiagnosticVMOptions -XX:TypeProfileLevel=0 -XX:-C1ProfileBranches -XX:-C1ProfileCalls
-      -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts
-      -XX:Tier3InvokeNotifyFreqLog=26 -XX:Tier3BackedgeNotifyFreqLog=28
-      -XX:Tier4InvocationThreshold=1500000000 -XX:Tier4MinInvocationThreshold=1500000000
-      -XX:Tier4CompileThreshold=1500000000 -XX:Tier4BackEdgeThreshold=1500000000 -XX:CompileCommand=quiet
-      -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.0000002
-      -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::crypt,0.0000002
-      -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.000002
-    </tests.compilers>
+    <!-- Tests are short: the second compiler costs them a quarter of their CPU time and never pays it back. -->
+    <tests.compilers>-XX:TieredStopAtLevel=1</tests.compilers>
     <tests.heap>512m</tests.heap>
     <!-- With the default sizes, loading and compiling classes sets off full collections. Huge pages save page faults. -->
     <surefire.jvm>-Xmx${tests.heap} -XX:+UseSerialGC ${tests.compilers} -XX:ReservedCodeCacheSize=400m -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages -Xlog:pagesize=off ${tests.bytecode}</surefire.jvm>

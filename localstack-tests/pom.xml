@@ -81,7 +81,6 @@
           <excludedEnvironmentVariables>PYTHONDONTWRITEBYTECODE</excludedEnvironmentVariables>
           <systemPropertyVariables>
             <spillway.lib>${maven.multiModuleProjectDirectory}/appliance/target/spillway/lib</spillway.lib>
-            <spillway.compilers>${tests.compilers}</spillway.compilers>
             <spillway.faults>${faults}</spillway.faults>
             <spillway.screenshots>${spillway.screenshots}</spillway.screenshots>
           </systemPropertyVariables>

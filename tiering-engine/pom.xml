@@ -11,6 +11,18 @@
   <name>Spillway: tiering engine</name>
   <properties>
     <tests.wait>true</tests.wait>
+    <!-- These tests encrypt much, and only the second compiler uses the processor's instructions for AES-GCM and digests.
+         Its thresholds are out of reach for all other methods, and the first compiler collects no profiles for it. -->
+    <tests.compilers>
+      -XX:+UnlockDiagnosticVMOptions -XX:TypeProfileLevel=0 -XX:-C1ProfileBranches -XX:-C1ProfileCalls
+      -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts
+      -XX:Tier3InvokeNotifyFreqLog=26 -XX:Tier3BackedgeNotifyFreqLog=28
+      -XX:Tier4InvocationThreshold=1500000000 -XX:Tier4MinInvocationThreshold=1500000000
+      -XX:Tier4CompileThreshold=1500000000 -XX:Tier4BackEdgeThreshold=1500000000 -XX:CompileCommand=quiet
+      -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.0000002
+      -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::crypt,0.0000002
+      -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.000002
+    </tests.compilers>
   </properties>
   <dependencies>
     <dependency><groupId>io.spillway</groupId><artifactId>chunks</artifactId><scope>test</scope></dependency>

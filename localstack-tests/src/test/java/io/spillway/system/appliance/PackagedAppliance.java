@@ -37,9 +37,8 @@ public final class PackagedAppliance {
         }
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // The property tests.compilers of the parent POM explains these options.
-        command.addAll(
-                List.of(System.getProperty("spillway.compilers", "-XX:TieredStopAtLevel=1").strip().split("\\s+")));
+        // Servers of most tests are over before the second compiler has begun to pay.
+        command.add("-XX:TieredStopAtLevel=1");
         // With the default sizes, loading and compiling classes sets off full collections.
         command.addAll(List.of("-XX:ReservedCodeCacheSize=240m", "-XX:MetaspaceSize=128m"));
         // Cheaper starts. DemoIT and the package tests go through the launcher, which verifies bytecode.
