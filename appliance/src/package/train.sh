@@ -10,7 +10,7 @@ mkdir -p "$parent"
 work=$(mktemp -d "$parent/run.XXXXXX")
 # Job control gives the JVM and its children a process group, so that one signal ends them all.
 set -m
-trap 'for group in $(jobs -p); do kill -9 -- "-$group" 2>/dev/null || true; done; rm -rf "$work"' EXIT
+trap '[[ -z $(jobs -rp) ]] || kill -9 -- "-$!" 2>/dev/null || true; rm -rf "$work"' EXIT
 
 # The user's settings, such as addresses, belong to the real appliance.
 unset "${!SPILLWAY_@}"

@@ -166,6 +166,10 @@ abstract class S3ImportContract {
     /** The versions of one key span two pages of the listing, and the kill comes in their middle. */
     @Test
     void versionsStayInOrderThroughAKillAndANewMasterKey() throws Exception {
+        importVersionsThroughAKill();
+    }
+
+    final void importVersionsThroughAKill() throws Exception {
         assumeTrue(keepsVersions(), "the source keeps no versions");
         try (S3Client source = source()) {
             source.createBucket(request -> request.bucket("many"));

@@ -181,6 +181,13 @@ class SpillwaySourceIT extends S3ImportContract {
         }
     }
 
+    @Override
+    @Test
+    @Tag("faults") // It imports a thousand objects, and restarts the node.
+    void versionsStayInOrderThroughAKillAndANewMasterKey() throws Exception {
+        importVersionsThroughAKill();
+    }
+
     private static String text(String bucket, String key) {
         return copy.getObjectAsBytes(request -> request.bucket(bucket).key(key)).asUtf8String();
     }
