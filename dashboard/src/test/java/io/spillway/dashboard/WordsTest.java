@@ -2,6 +2,7 @@ package io.spillway.dashboard;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -54,7 +55,9 @@ class WordsTest {
 
     @Test
     void instantsOfTheApiAreSaidForPeople() {
-        assertThat(Words.timed("legal hold, governance until 2047-10-18T12:53:06.674Z"))
+        // Pages show the day in the node's time zone.
+        Instant midday = LocalDateTime.parse("2047-10-18T12:53:06.674").atZone(ZoneId.systemDefault()).toInstant();
+        assertThat(Words.timed("legal hold, governance until " + midday))
                 .isEqualTo("legal hold, governance until 18 October 2047");
         assertThat(Words.timed("is being restored")).isEqualTo("is being restored");
         assertThat(Words.timed("rollback photos --to 2047-10-18T12:53:06.674Z")).as("a command must still run")
