@@ -25,6 +25,7 @@ public record Chromium(Path program, Map<String, String> environment) {
     /** Downloads without being root, and installs nothing. */
     private static final String FETCH = """
             set -e
+            command -v apt-get >/dev/null || { echo "there is no apt-get; install it as /usr/bin/chromium"; exit 1; }
             mkdir -p "$1/archives/partial" && cd "$1"
             options="-o Debug::NoLocking=1 -o Dir::Cache::archives=$1/archives -o APT::Sandbox::User="
             apt-get $options -qq -y --no-install-recommends --download-only install chromium fonts-dejavu-core fonts-inter \\
