@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.directory.Section;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.spillway.replication.SiteOnDisk.await;
@@ -16,6 +17,7 @@ import static io.spillway.replication.SiteOnDisk.awaitEqual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The primary tells the secondary which buckets exist, and acts on the answer. */
+@Tag("slow")
 class BucketAnnouncementsTest extends TwoSites {
     private static final String ALARM = "site b, buckets";
 

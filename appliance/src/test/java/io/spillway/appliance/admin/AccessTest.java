@@ -38,6 +38,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.KeyRights;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -48,6 +49,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 /** Who gets in, how far, and what is written about it. */
 @Isolated // It changes the view that other tests share.
+@Tag("slow")
 class AccessTest {
     private static final String OWNER = "the-token-of-this-test";
     /** Never reached: a client that sends just when its connection is closed gets no response. */

@@ -43,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Emptying a target as an operator does it, while the engine runs by itself. */
+@Tag("slow")
 class EvacuationRoutesTest {
     private static final Secret TOKEN = new Secret("the-token-of-this-test");
     private static final String POLICY = """
@@ -284,7 +285,6 @@ class EvacuationRoutesTest {
     }
 
     @Test
-    @Tag("slow")
     void anEvacuationIsNotDoneWhileAnUploadToItsTargetRuns() throws Exception {
         client.post("/v1/targets/paces", Map.of("name", "cold", "bandwidth", "512KiB/s"));
         byte[] film = new byte[32 << 20];

@@ -16,6 +16,7 @@ import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Bills, prices and cases, as authors use them without an appliance. */
+@Tag("slow")
 class BillCommandsTest {
     private static final String POLICY = """
             apiVersion: spillway/v1

@@ -35,12 +35,14 @@ import io.spillway.transfer.TransferRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Each kind of job on a real node, whose bucket has one object. */
+@Tag("slow")
 class JobKindsTest {
     private static final ContainerName PHOTOS = new ContainerName("photos");
     private static final ObjectKey KEY = new ObjectKey("a");

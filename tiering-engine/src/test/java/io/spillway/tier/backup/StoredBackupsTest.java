@@ -10,11 +10,13 @@ import java.util.stream.IntStream;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.Generation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("slow")
 class StoredBackupsTest {
     private static final Instant START = Instant.parse("2027-03-01T00:00:05Z");
 

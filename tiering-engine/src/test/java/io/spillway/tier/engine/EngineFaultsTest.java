@@ -31,12 +31,14 @@ import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The engine on a real node, and what targets and clients do to it. */
+@Tag("slow")
 class EngineFaultsTest extends EngineScenario {
     @Test
     void aRunCountsWhatIsDueAtItsInstant() throws Exception {

@@ -46,6 +46,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Many small objects that travel as one remote object. Beside them, {@code k} is too large and travels alone. */
+@Tag("slow")
 class PacksTest extends EngineScenario {
     private static final int SMALL = 12;
 
@@ -667,7 +668,6 @@ class PacksTest extends EngineScenario {
     /** Whatever comes after the step does not happen any more, until the node is opened again. */
     @ParameterizedTest
     @MethodSource("steps")
-    @Tag("slow")
     void aNodeThatEndsAtAStepLosesNothing(Step step, Side side) throws Exception {
         node.close();
         var dead = new AtomicInteger();

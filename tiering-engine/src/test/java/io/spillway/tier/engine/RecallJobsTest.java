@@ -24,6 +24,7 @@ import io.spillway.tier.node.TestNode;
 import io.spillway.tier.recall.RecallJob;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallSelection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 /** Recalls of many objects, from a target whose packs have to be restored first, which takes five hours. */
+@Tag("slow")
 class RecallJobsTest extends EngineScenario {
     private static final Duration TAKES = Duration.ofHours(5);
     private static final int MANY = 6;

@@ -48,6 +48,7 @@ import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,6 +56,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.tuple;
 
 /** What happens to objects in a target behind our back is found, told once for each cause, and mended where it can be. */
+@Tag("slow")
 class TargetAuditTest extends EngineScenario {
     private TestNode.Setup setup = super.setup();
     private final AtomicLong calls = new AtomicLong();

@@ -50,6 +50,7 @@ import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A run that looks at what changed or came of age plans what a run over everything would. */
+@Tag("slow")
 class RepeatedRunTest {
     private static final int STEPS = 24;
     private static final int KEYS = 24;

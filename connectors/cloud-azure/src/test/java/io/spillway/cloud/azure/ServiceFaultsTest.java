@@ -22,6 +22,7 @@ import io.spillway.cloud.azure.fake.FakeAzure;
 import io.spillway.cloud.azure.fake.FakeAzure.Fault;
 import io.spillway.cloud.azure.fake.FakeAzure.Setting;
 import io.spillway.cloud.azure.fake.Operation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("slow")
 final class ServiceFaultsTest extends FakeScenario {
     @Test
     void aBusyServiceIsAskedAgainAndThenReportedUnavailable() throws Exception {

@@ -8,8 +8,10 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.contract.CloudStoreContract;
 import io.spillway.cloud.api.pair.PairedCloudStore;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 final class PairOfFoldersContractTest implements CloudStoreContract {
     private CloudStore store;
 

@@ -26,6 +26,7 @@ import io.spillway.cluster.link.NodeServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A volume behind the network keeps to the same contract. */
+@Tag("slow")
 class OtherNodeVolumeTest implements ChunkVolumeContract {
     private static final VolumeIdentity IDENTITY = new VolumeIdentity(new ClusterId(UUID.randomUUID()),
             new NodeId(UUID.randomUUID()), new VolumeId(UUID.randomUUID()));

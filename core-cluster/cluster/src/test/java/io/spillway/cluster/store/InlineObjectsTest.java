@@ -49,6 +49,7 @@ import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Small objects, whose bytes the directory keeps. */
+@Tag("slow")
 class InlineObjectsTest {
     private static final ContainerName CONTAINER = new ContainerName("bucket");
     private static final ObjectKey KEY = new ObjectKey("key");

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.view.FaultTolerance;
 import io.spillway.cluster.chunk.ChunkDescription;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.placement.DataSecurity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("slow")
 class ErasureRepairTest extends ManyVolumes {
     private static final int SIZE = 2 << 20;
 

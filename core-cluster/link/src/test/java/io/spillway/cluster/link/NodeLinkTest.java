@@ -38,6 +38,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -382,6 +383,7 @@ class NodeLinkTest {
 
     /** Format 23 created the CA with these arguments. */
     @Test
+    @Tag("slow")
     void aCaThatKeytoolCreatedIssuesCertificatesThatTheClusterTrusts() throws Exception {
         Path store = folder.resolve("keytool.p12");
         keytool(store,

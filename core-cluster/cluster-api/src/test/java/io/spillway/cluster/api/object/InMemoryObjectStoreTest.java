@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.name.StoragePolicyName;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class InMemoryObjectStoreTest implements ObjectStoreContract {
     private final RecordingAuthoriser authoriser = new RecordingAuthoriser();
     private final ObjectStore store = new InMemoryObjectStore(authoriser, Clock.systemUTC(),

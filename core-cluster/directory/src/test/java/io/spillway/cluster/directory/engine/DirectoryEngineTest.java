@@ -46,12 +46,14 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.sqlite.Database;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Tag("slow")
 class DirectoryEngineTest {
     private static final AccountName ACCOUNT = new AccountName("default");
     private static final ContainerName BUCKET = new ContainerName("bucket");
