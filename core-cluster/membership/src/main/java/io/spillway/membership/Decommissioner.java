@@ -7,6 +7,7 @@ import java.util.Optional;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.MemberDirectory;
@@ -24,14 +25,16 @@ final class Decommissioner {
         if (!directory.leads()) {
             return;
         }
-        if (own.conscience().mark(self).filter(new Mark.Locked(0)::equals).isPresent()) {
-            directory.handOver();
+        Conscience conscience = own.conscience();
+        if (conscience.mark(self).filter(new Mark.Locked(0)::equals).isPresent()) {
+            // Otherwise two locked nodes could pass the leadership back and forth for ever.
+            directory.handOver(other -> mayLead(conscience, other));
             return;
         }
         List<Peer> members = directory.members();
         for (Peer member : members) {
             NodeId node = GroupMember.nodeOf(member.name());
-            if (own.conscience().mark(node).filter(new Mark.Draining(true)::equals).isPresent()) {
+            if (conscience.mark(node).filter(new Mark.Draining(true)::equals).isPresent()) {
                 if (node.equals(self)) {
                     directory.handOver();
                 } else if (own.repair().isEmpty(node) && !directory.groups().holdsReplicas(node)) {
@@ -40,6 +43,11 @@ final class Decommissioner {
                 return;
             }
         }
+    }
+
+    private static boolean mayLead(Conscience conscience, NodeId node) {
+        return conscience.reaches(node) && conscience.mark(node)
+                .filter(mark -> mark.equals(new Mark.Locked(0)) || mark.equals(new Mark.Draining(true))).isEmpty();
     }
 
     private static void leave(ClusterNode own, NodeId node) {
