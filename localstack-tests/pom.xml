@@ -14,8 +14,8 @@
     <lint>all,-serial,-processing,-classfile,-path</lint>
     <!-- A folder for pictures of the pages; without it none are taken. -->
     <spillway.screenshots/>
-    <!-- Four test classes run at once in one JVM, and some hold large objects. -->
-    <tests.heap>1g</tests.heap>
+    <!-- Four test classes run at once in one JVM, with their embedded nodes, and some hold large objects. -->
+    <tests.heap>1500m</tests.heap>
   </properties>
   <dependencies>
     <dependency><groupId>io.spillway</groupId><artifactId>data-directory</artifactId><scope>test</scope></dependency>

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Test;
@@ -104,7 +105,7 @@ class ConfigFolderIT {
         return files;
     }
 
-    private static S3Client client(ApplianceProcess node, Path data) throws IOException {
+    private static S3Client client(RunningAppliance node, Path data) throws IOException {
         return S3Client.builder().endpointOverride(node.s3()).region(Region.US_EAST_1)
                 .credentialsProvider(ApplianceCredentials.of(data)).forcePathStyle(true).build();
     }
@@ -114,7 +115,7 @@ class ConfigFolderIT {
         describe();
         var first = CommandLine.of(folder.resolve("a"));
         var second = CommandLine.of(folder.resolve("b"));
-        try (var _ = ApplianceProcess.start(Launch.on(folder.resolve("a")))) {
+        try (var _ = EmbeddedAppliance.start(Launch.on(folder.resolve("a")))) {
             first.done("config apply --yes", git());
             assertThat(first.done("config diff", git())).isEqualTo("The appliance matches the folder.\n");
             assertThat(first.done("config export", folder.resolve("one"))).containsIgnoringWhitespaces("access keys");
@@ -123,7 +124,7 @@ class ConfigFolderIT {
             assertThat(first.refused("config export", git())).contains("--overwrite");
             first.done("config export --overwrite", git());
         }
-        try (var node = ApplianceProcess.start(Launch.on(folder.resolve("b")));
+        try (var node = EmbeddedAppliance.start(Launch.on(folder.resolve("b")));
                 S3Client s3 = client(node, folder.resolve("b"))) {
             assertThat(second.refused("config apply --yes", folder.resolve("one"))).contains("another appliance owns",
                     "url: its variable is not set");
@@ -149,7 +150,7 @@ class ConfigFolderIT {
         describe();
         Path data = folder.resolve("data");
         var cli = CommandLine.of(data);
-        try (var node = ApplianceProcess.start(Launch.on(data)); S3Client s3 = client(node, data)) {
+        try (var node = EmbeddedAppliance.start(Launch.on(data)); S3Client s3 = client(node, data)) {
             write("accounts/research", "max-byts: 5TB");
             write("buckets/trail", "account: default\ncors: <CORSConfiguration/>");
             write("webhooks/indexer", "url: https://example.com/very-secret");

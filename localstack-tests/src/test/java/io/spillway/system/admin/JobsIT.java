@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,7 @@ class JobsIT {
         byte[] film = new byte[2 << 20];
         new Random(1).nextBytes(film);
         Files.write(files.resolve("film"), film);
-        try (var node = ApplianceProcess.start(Launch.on(data).with("tier.release-grace=0s"))) {
+        try (var node = EmbeddedAppliance.start(Launch.on(data).with("tier.release-grace=0s"))) {
             pausesAndResumes("repair");
             assertThat(cli.run("job limit repair 20").err()).contains("with its unit");
             assertThat(cli.refused("job cancel repair")).contains("accepts only pause, limit");
@@ -116,7 +116,7 @@ class JobsIT {
                         "spillway_jobs{kind=\"import\",state=\"failed\"} 0.0");
             }
         }
-        try (var _ = ApplianceProcess.start(Launch.on(data))) {
+        try (var _ = EmbeddedAppliance.start(Launch.on(data))) {
             assertThat(state("show " + newest("backup"))).isEqualTo("done");
             assertThat(state("show evacuation:cold")).isEqualTo("cancelled");
         }
@@ -128,7 +128,7 @@ class JobsIT {
         cli = CommandLine.of(data);
         String volumes = "volumes=" + folder.resolve("one") + "," + folder.resolve("two");
         cli.done("node init --set", volumes);
-        try (var node = ApplianceProcess.start(Launch.on(data).with(volumes));
+        try (var node = EmbeddedAppliance.start(Launch.on(data).with(volumes));
                 var bucket = new Bucket(node.s3(), ApplianceCredentials.of(data), "films")) {
             bucket.create();
             IntStream.range(0, 30).forEach(number -> bucket.put("film" + number, new byte[20_000]));

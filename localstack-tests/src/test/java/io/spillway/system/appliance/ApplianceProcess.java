@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** One run of the appliance as a child process on a data directory. */
-public final class ApplianceProcess implements AutoCloseable {
+public final class ApplianceProcess implements RunningAppliance {
     private static final Duration START = Duration.ofMinutes(5);
     private static final Duration STOP = Duration.ofMinutes(2);
 
@@ -83,6 +83,11 @@ public final class ApplianceProcess implements AutoCloseable {
             return new Launch(data, jvmOptions, settings, s3, invitation, starter, jars);
         }
 
+        boolean needsProcess() {
+            Launch plain = on(data);
+            return !jvmOptions.equals(plain.jvmOptions) || !starter.isEmpty() || !lib.equals(plain.lib);
+        }
+
         private List<String> command() {
             List<String> command = new ArrayList<>(starter);
             command.addAll(PackagedAppliance.command(lib, PackagedAppliance.Cache.STARTUP, jvmOptions));
@@ -112,10 +117,12 @@ public final class ApplianceProcess implements AutoCloseable {
         return new ApplianceProcess(process, ready.get(), output);
     }
 
+    @Override
     public URI s3() {
         return ready.s3();
     }
 
+    @Override
     public URI admin() {
         return ready.admin();
     }

@@ -22,7 +22,9 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.crash.Rounds;
 import io.spillway.system.disk.LoopDisk;
@@ -105,7 +107,7 @@ class ErasureCodingIT {
         Launch launch = sixDisks("data");
         Path data = launch.data();
         Path cold = folder.resolve("cold");
-        try (ApplianceProcess node = ApplianceProcess.start(launch);
+        try (RunningAppliance node = EmbeddedAppliance.start(launch);
                 Bucket bucket = new Bucket(node.s3(), ApplianceCredentials.of(data), BUCKET)) {
             bucket.create();
             byte[] parts = body("parts", 7_000_000);
@@ -129,7 +131,7 @@ class ErasureCodingIT {
         Launch restored = Launch.on(folder.resolve("restored")).with(volumes(data, 4));
         spillway(restored.data(), "restore", "--from", "cold", "--type", "directory", "--path", cold, "--set",
                 volumes(data, 4), "--yes");
-        try (ApplianceProcess node = ApplianceProcess.start(restored);
+        try (RunningAppliance node = EmbeddedAppliance.start(restored);
                 Bucket bucket = new Bucket(node.s3(), ApplianceCredentials.of(restored.data()), BUCKET)) {
             assertAllReadable(bucket);
         }

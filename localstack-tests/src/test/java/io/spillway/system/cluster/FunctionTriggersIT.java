@@ -48,7 +48,7 @@ class FunctionTriggersIT {
             assertThat(isTagged(s3, "new/0") || isTagged(s3, "old/0")).isFalse();
 
             nodes.node(0).kill();
-            nodes.restart(0);
+            nodes.restartEmbedded(0);
             ask(data, "function", "quota", "--run-time", "none");
             Poll.awaitThat("the batch", TIMEOUT,
                     () -> nodes.spillway(0, "function", "batches", "tagger").contains("done"));

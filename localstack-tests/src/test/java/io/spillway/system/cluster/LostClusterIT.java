@@ -22,7 +22,9 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +46,7 @@ class LostClusterIT {
     Path folder;
 
     private final byte[] bytes = new byte[1 << 20];
-    private final List<ApplianceProcess> started = new ArrayList<>();
+    private final List<RunningAppliance> started = new ArrayList<>();
     private final List<Path> volumes = new ArrayList<>();
     private Nodes nodes;
 
@@ -72,14 +74,20 @@ class LostClusterIT {
 
     @AfterEach
     void stop() throws IOException {
-        for (ApplianceProcess process : started) {
-            process.close();
+        for (RunningAppliance node : started) {
+            node.close();
         }
         nodes.close();
     }
 
     private ApplianceProcess start(Launch launch) throws Exception {
-        started.add(ApplianceProcess.start(launch));
+        ApplianceProcess process = ApplianceProcess.start(launch);
+        started.add(process);
+        return process;
+    }
+
+    private RunningAppliance embed(Launch launch) throws IOException {
+        started.add(EmbeddedAppliance.start(launch));
         return started.getLast();
     }
 
@@ -107,7 +115,7 @@ class LostClusterIT {
         return (run.out() + run.err()).replaceAll("\\s+", " ");
     }
 
-    private void assertReadable(ApplianceProcess node, Path data) throws Exception {
+    private void assertReadable(RunningAppliance node, Path data) throws Exception {
         try (Bucket bucket = new Bucket(node.s3(), ApplianceCredentials.of(data), "data", 10)) {
             for (int i = 0; i < OBJECTS; i++) {
                 assertThat(bucket.read("key-" + i)).hasValue(bytes);
@@ -189,16 +197,16 @@ class LostClusterIT {
         nodes.close();
 
         Path data = folder.resolve("restored");
-        assertThat(CommandProcess.run(TIMEOUT, "restore", "--from", "cold", "--type", "directory", "--path", cold,
+        assertThat(CommandProcess.within("restore", "--from", "cold", "--type", "directory", "--path", cold,
                 "--yes", "--master-key", nodes.data(0).resolve("master.key"), "--set", volumes(0, 1), "--data", data))
                 .matches(run -> run.code() == 0);
         ApplianceProcess restored = start(machine(1, "restored", 0, 1).with(peers()));
         assertReadable(restored, data);
-        assertThatThrownBy(() -> start(machine(0, "twice", 1).with(peers()))).hasMessageContaining("is in use on node");
+        assertThatThrownBy(() -> embed(machine(0, "twice", 1).with(peers()))).hasMessageContaining("is in use on node");
 
         volumes.add(folder.resolve("new-disk"));
-        start(machine(0, "empty", 3).with(peers()));
-        ApplianceProcess third = start(machine(2, "third", 2).with(peers()));
+        embed(machine(0, "empty", 3).with(peers()));
+        RunningAppliance third = embed(machine(2, "third", 2).with(peers()));
         awaitRedundancy(data);
         restored.kill();
         assertReadable(third, data);

@@ -17,17 +17,15 @@ class MountFailoverIT {
     void aFileIsWrittenAcrossTheLossOfTheLeader(@TempDir Path folder) throws Exception {
         byte[] large = new byte[20 << 20];
         new Random(1).nextBytes(large);
-        try (Nodes nodes = Nodes.start(folder, 3)) {
-            int leader = nodes.leader(0);
-            int other = (leader + 1) % 3;
-            try (Bucket bucket = nodes.bucket(other, "share")) {
+        try (Nodes nodes = Nodes.startForLossOfLeader(folder, 3)) {
+            try (Bucket bucket = nodes.bucket(1, "share")) {
                 bucket.create();
                 try (MountProcess mount = new MountProcess("share", folder.resolve("mount"), nodes.data(0),
-                        nodes.node(leader).s3(), nodes.node(other).s3())) {
+                        nodes.node(0).s3(), nodes.running(1).s3())) {
                     mount.sh("echo synced >before");
                     try (OutputStream file = Files.newOutputStream(mount.path("large"))) {
                         file.write(large, 0, large.length / 2);
-                        nodes.node(leader).kill();
+                        nodes.killLeader();
                         file.write(large, large.length / 2, large.length / 2);
                     }
                     assertThat(mount.sh("mv before after; cat after")).isEqualTo("synced");

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.FreePorts;
@@ -27,9 +28,12 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
+import io.spillway.system.function.CommandLine;
 import org.apache.hc.client5.http.DnsResolver;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -37,8 +41,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Some nodes of one cluster, each a process with a data directory of its own. */
+/** Some nodes of one cluster, each with a data directory of its own. They are processes unless a method says otherwise. */
 public final class Nodes implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern TOKEN = Pattern.compile("--join (\\S+)");
     private static final Pattern LEADER = Pattern.compile("127\\.0\\.0\\.1:(\\d+) +leader");
 
@@ -49,7 +54,7 @@ public final class Nodes implements AutoCloseable {
     private final String[] settings;
     private final List<Launch> launches = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
-    private final List<ApplianceProcess> running = new ArrayList<>();
+    private final List<RunningAppliance> running = new ArrayList<>();
 
     private Nodes(Path folder, IntFunction<String[]> starters, String... settings) throws IOException {
         this.folder = folder;
@@ -78,6 +83,48 @@ public final class Nodes implements AutoCloseable {
         return nodes;
     }
 
+    /** Starts node 0 as a process, and embeds the others. {@link #killLeader} is the only fault that they suit. */
+    public static Nodes startForLossOfLeader(Path folder, int count) throws IOException, InterruptedException {
+        Nodes nodes = start(folder, 1);
+        try {
+            for (int i = 1; i < count; i++) {
+                nodes.addEmbedded();
+            }
+        } catch (IOException | AssertionError e) {
+            nodes.close();
+            throw e;
+        }
+        return nodes;
+    }
+
+    /** Kills node 0 while it leads. It normally leads from the start, but an election may have replaced it. */
+    public void killLeader() throws IOException, InterruptedException {
+        if (leader(0) != 0) {
+            giveLeadByLockingTheOthers(0);
+        }
+        node(0).kill();
+    }
+
+    void giveLeadByLockingTheOthers(int index) throws IOException {
+        CommandLine cli = CommandLine.of(data(index));
+        List<String> others = IntStream.range(0, launches.size()).filter(other -> other != index).mapToObj(this::id)
+                .toList();
+        for (String other : others) {
+            Poll.awaitThat("the lock", TIMEOUT, () -> cli.run("node lock", other).code() == 0);
+        }
+        Poll.awaitThat("the lead of node " + index, TIMEOUT, () -> leader(index) == index);
+        for (String other : others) {
+            Poll.awaitThat("the unlock", TIMEOUT, () -> cli.run("node unlock", other).code() == 0);
+        }
+    }
+
+    String id(int index) {
+        Matcher line = Pattern.compile("([0-9a-f-]{36}) +" + Pattern.quote(address(index)))
+                .matcher(spillway(0, "cluster", "status"));
+        assertThat(line.find()).as("node %d in the status", index).isTrue();
+        return line.group(1);
+    }
+
     void add() throws IOException, InterruptedException {
         add(PackagedAppliance.lib());
     }
@@ -85,14 +132,32 @@ public final class Nodes implements AutoCloseable {
     /** @param lib the jars of the build that the node runs */
     void add(Path lib, String... own) throws IOException, InterruptedException {
         int port = freePorts();
-        Launch launch = Launch.on(folder.resolve("node-" + launches.size()))
-                .at("127.0.0." + (2 + launches.size()) + ":" + s3Port)
+        Launch launch = nextLaunch(port).with(own).of(lib);
+        register(ApplianceProcess.start(invited(launch)), launch, port);
+    }
+
+    /** Adds a node that the test does not kill. */
+    void addEmbedded() throws IOException {
+        int port = freePorts();
+        Launch launch = nextLaunch(port);
+        register(EmbeddedAppliance.start(invited(launch)), launch, port);
+    }
+
+    private Launch nextLaunch(int port) {
+        Path data = folder.resolve("node-" + launches.size());
+        return Launch.on(data).at("127.0.0." + (2 + launches.size()) + ":" + s3Port)
                 .with("cluster.address=127.0.0.1:" + port, "metachunk.size=1MiB")
-                .with(Stream.of(settings)
-                        .map(setting -> setting.replace("{data}", folder.resolve("node-" + launches.size()).toString()))
+                .with(Stream.of(settings).map(setting -> setting.replace("{data}", data.toString()))
                         .toArray(String[]::new))
-                .with(own).startedBy(starters.apply(launches.size())).of(lib);
-        running.add(ApplianceProcess.start(launches.isEmpty() ? launch : launch.joining(invitation("invite"))));
+                .startedBy(starters.apply(launches.size()));
+    }
+
+    private Launch invited(Launch launch) {
+        return launches.isEmpty() ? launch : launch.joining(invitation("invite"));
+    }
+
+    private void register(RunningAppliance node, Launch launch, int port) {
+        running.add(node);
         launches.add(launch);
         ports.add(port);
     }
@@ -114,6 +179,11 @@ public final class Nodes implements AutoCloseable {
     }
 
     public ApplianceProcess node(int index) {
+        return (ApplianceProcess) running.get(index);
+    }
+
+    /** A node that may be embedded. */
+    public RunningAppliance running(int index) {
         return running.get(index);
     }
 
@@ -155,9 +225,23 @@ public final class Nodes implements AutoCloseable {
         running.set(index, ApplianceProcess.start(launches.get(index)));
     }
 
+    /** Ends a node, and starts it in the tests' JVM for the part of a test that follows its last kill. */
+    void restartEmbedded(int index) throws IOException {
+        running.get(index).close();
+        launches.set(index, launches.get(index).of(PackagedAppliance.lib()));
+        running.set(index, EmbeddedAppliance.start(launches.get(index)));
+    }
+
+    /** What a node has printed, for the message of a failure. */
+    String output(int index) throws IOException {
+        return running(index) instanceof ApplianceProcess node ? node.output() : "see the output of the test";
+    }
+
     /** Stops a node as an operator would, and starts another build in its place. */
     void restartWith(int index, Path lib) throws IOException, InterruptedException {
-        int _ = running.get(index).stop();
+        if (running(index) instanceof ApplianceProcess node) {
+            int _ = node.stop();
+        }
         launches.set(index, launches.get(index).of(lib));
         restart(index);
     }
@@ -183,8 +267,8 @@ public final class Nodes implements AutoCloseable {
         }
         if (!problems.isEmpty()) {
             StringBuilder said = new StringBuilder("these did not start: " + problems);
-            for (ApplianceProcess node : running) {
-                if (node.isAlive()) {
+            for (RunningAppliance any : running) {
+                if (any instanceof ApplianceProcess node && node.isAlive()) {
                     said.append("\n\na node said:\n").append(node.output());
                 }
             }
@@ -228,12 +312,12 @@ public final class Nodes implements AutoCloseable {
 
     /** As ordinary clients see it, which try again after 503: whoever was writing to a node that is killed gets one. */
     Bucket bucket(int index, String name) throws IOException {
-        return new Bucket(node(index).s3(), ApplianceCredentials.of(data(0)), name, 3);
+        return new Bucket(running(index).s3(), ApplianceCredentials.of(data(0)), name, 3);
     }
 
     /** For clients that want to know the outcome of each attempt. */
     Bucket withoutRetries(int index, String name) throws IOException {
-        return new Bucket(node(index).s3(), ApplianceCredentials.of(data(0)), name);
+        return new Bucket(running(index).s3(), ApplianceCredentials.of(data(0)), name);
     }
 
     /** An ordinary client that knows one name for all nodes. */
@@ -259,7 +343,7 @@ public final class Nodes implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (ApplianceProcess node : running) {
+        for (RunningAppliance node : running) {
             node.close();
         }
     }

@@ -35,13 +35,6 @@ class NodesComeAndGoIT {
     @TempDir
     Path folder;
 
-    private static String id(Nodes nodes, int node) {
-        Matcher line = Pattern.compile("([0-9a-f-]{36}) +" + Pattern.quote(nodes.address(node)))
-                .matcher(nodes.spillway(0, "cluster", "status"));
-        assertThat(line.find()).isTrue();
-        return line.group(1);
-    }
-
     private static long chunkFiles(Nodes nodes, int node) {
         return nodes.chunks(node).size();
     }
@@ -67,7 +60,7 @@ class NodesComeAndGoIT {
     }
 
     private static String volume(Nodes nodes, int node) {
-        Matcher line = Pattern.compile("\"volume\":\"([^\"]+)\",\"node\":\"" + id(nodes, node))
+        Matcher line = Pattern.compile("\"volume\":\"([^\"]+)\",\"node\":\"" + nodes.id(node))
                 .matcher(nodes.spillway(0, "services", "--json").replaceAll("\\s", ""));
         assertThat(line.find()).isTrue();
         return line.group(1);
@@ -141,7 +134,7 @@ class NodesComeAndGoIT {
             for (int node = 0; node < 3; node++) {
                 int other = (node + 1) % 3;
                 int locked = node;
-                String id = id(nodes, node);
+                String id = nodes.id(node);
                 try (Clients clients = Clients.start(nodes, other, "upgrade-" + node)) {
                     clients.awaitMore();
                     nodes.spillway(other, "services", "lock", id);
@@ -187,7 +180,7 @@ class NodesComeAndGoIT {
         try (Nodes nodes = Nodes.start(folder, 3, "storage-policy.default=single")) {
             byte[] bytes = putForty(nodes, "single");
             assertThat(chunkFiles(nodes, 2)).isPositive();
-            String leaving = id(nodes, 2);
+            String leaving = nodes.id(2);
 
             nodes.spillway(0, "jobs", "pause", "repair");
             // A job caches its order for less than this, however fast it runs.
@@ -208,7 +201,7 @@ class NodesComeAndGoIT {
     void aLostNodeIsRemovedAndItsCopiesAreMadeOnTheOtherTwo() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3); Clients clients = Clients.start(nodes, 0, "removed")) {
             clients.awaitMore();
-            String lost = id(nodes, 2);
+            String lost = nodes.id(2);
             nodes.node(2).kill();
             clients.awaitMore();
             // With two nodes, new objects have one copy.
@@ -229,7 +222,7 @@ class NodesComeAndGoIT {
             byte[] bytes = putForty(nodes, "single");
             long there = chunkFiles(nodes, 2);
             assertThat(there).isPositive();
-            String id = id(nodes, 2);
+            String id = nodes.id(2);
             nodes.node(2).kill();
             Path volume;
             try (Stream<Path> files = Files.walk(Files.move(nodes.data(2), folder.resolve("damaged")))) {
@@ -246,7 +239,7 @@ class NodesComeAndGoIT {
                 for (int i = 0; i < 40; i++) {
                     assertThat(bucket.read("key-" + i)).hasValue(bytes);
                 }
-                assertThat(id(nodes, 2)).isEqualTo(id);
+                assertThat(nodes.id(2)).isEqualTo(id);
                 again.kill();
             }
 
@@ -269,7 +262,7 @@ class NodesComeAndGoIT {
                     bucket.createAnother("more-" + i);
                 }
             }
-            String emptied = id(nodes, 2);
+            String emptied = nodes.id(2);
             nodes.node(2).kill();
             Files.move(nodes.data(2), folder.resolve("broken-disk"));
             clients.awaitMore();

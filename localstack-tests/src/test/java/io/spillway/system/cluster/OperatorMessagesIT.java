@@ -12,9 +12,9 @@ import java.util.Random;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
@@ -39,7 +39,7 @@ class OperatorMessagesIT {
     void printedCommandsWorkAndAnOutageHidesTheTargetsLocation() throws Exception {
         Path data = folder.resolve("data");
         var cli = CommandLine.of(data);
-        try (var node = ApplianceProcess.start(Launch.on(data).with("tier.release-grace=0s"));
+        try (var node = EmbeddedAppliance.start(Launch.on(data).with("tier.release-grace=0s"));
                 var bucket = new Bucket(node.s3(), ApplianceCredentials.of(data), "films")) {
             List<String> keys = List.of("--all", "-draft.txt", "@pom.xml");
             bucket.create();
@@ -98,12 +98,12 @@ class OperatorMessagesIT {
                 assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
                         .containsPattern("spillway_audit_uncopied_entries_total [1-9]");
             }
-            nodes.restart(leader);
+            nodes.restartEmbedded(leader);
             assertThat(Poll.until(TIMEOUT,
                     () -> Optional.of(Files.readString(nodes.data(leader).resolve("cluster-audit")))
                             .filter(copy -> copy.contains("NO-QUORUM")),
                     () -> true)).as("its copy, without a read").isPresent();
-            nodes.restart(third);
+            nodes.restartEmbedded(third);
             assertThat(Poll.until(TIMEOUT, () -> Optional.of(audit(nodes, follower))
                     .filter(log -> log.has("changes") && log.path("unreadNodes").isEmpty()), () -> true).orElseThrow()
                     .toString())
@@ -111,7 +111,7 @@ class OperatorMessagesIT {
 
             int serving = (nodes.leader(0) + 1) % 3;
             var cli = CommandLine.of(nodes.data(serving));
-            try (S3Client s3 = S3Client.builder().endpointOverride(nodes.node(serving).s3()).region(Region.US_EAST_1)
+            try (S3Client s3 = S3Client.builder().endpointOverride(nodes.running(serving).s3()).region(Region.US_EAST_1)
                     .credentialsProvider(ApplianceCredentials.of(nodes.data(0))).forcePathStyle(true).build()) {
                 s3.createBucket(request -> request.bucket("films"));
                 s3.putBucketLogging(request -> request.bucket("films").bucketLoggingStatus(
@@ -127,7 +127,7 @@ class OperatorMessagesIT {
     }
 
     private static JsonNode audit(Nodes nodes, int asked) throws IOException {
-        var connection = nodes.node(asked).admin().resolve("/v1/audit").toURL().openConnection();
+        var connection = nodes.running(asked).admin().resolve("/v1/audit").toURL().openConnection();
         connection.setRequestProperty("Authorization",
                 "Bearer " + Files.readString(nodes.data(asked).resolve("admin-token")).strip());
         try (var body = connection.getInputStream()) {

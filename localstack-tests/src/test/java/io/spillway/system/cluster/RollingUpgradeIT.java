@@ -14,8 +14,10 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.release.Release;
 import org.junit.jupiter.api.Order;
@@ -42,7 +44,7 @@ class RollingUpgradeIT {
         try (Nodes nodes = Nodes.start(folder, 0)) {
             nodes.add(old);
             // Joins in both directions: a new node by an old leader, and an old one beside it.
-            nodes.add(current);
+            nodes.addEmbedded();
             nodes.add(old);
             assertThat(ask(nodes.data(1), "status").code()).isZero();
             CommandProcess early = ask(nodes.data(1), "upgrade", "finish", "--yes");
@@ -50,13 +52,13 @@ class RollingUpgradeIT {
             assertThat(early.err()).contains(nodes.address(0), nodes.address(2), "older release");
 
             underLoad(nodes, 2, "first", () -> nodes.restartWith(0, current));
-            underLoad(nodes, 0, "last", () -> nodes.restartWith(2, current));
+            underLoad(nodes, 0, "last", () -> upgradeToEmbedded(nodes, 2));
             assertThat(nodes.spillway(2, "upgrade", "status", "--json")).contains("READY");
             underLoad(nodes, 0, "back", () -> nodes.restartWith(1, old));
             assertThat(nodes.spillway(2, "upgrade", "status", "--json")).contains("WAITING");
             nodes.awaitEqualFiles();
             underLoad(nodes, 2, "finish", () -> {
-                nodes.restartWith(1, current);
+                upgradeToEmbedded(nodes, 1);
                 assertThat(ask(nodes.data(1), "upgrade", "finish", "--yes").code()).isZero();
             });
             nodes.awaitEqualFiles();
@@ -66,6 +68,12 @@ class RollingUpgradeIT {
             assertThatThrownBy(() -> nodes.restartWith(0, old))
                     .hasMessageContaining("has format " + FormatLevel.NEWEST.number());
         }
+    }
+
+    /** Only node 0 runs the packaged jars of this build, which spares the other two their starts. */
+    private static void upgradeToEmbedded(Nodes nodes, int index) throws IOException, InterruptedException {
+        int _ = nodes.node(index).stop();
+        nodes.restartEmbedded(index);
     }
 
     private static boolean hasNewestFormat(Path data) {
@@ -87,7 +95,7 @@ class RollingUpgradeIT {
             try {
                 step.take();
             } catch (IOException e) {
-                throw new AssertionError("the serving node said:\n" + nodes.node(serving).output(), e);
+                throw new AssertionError("the serving node said:\n" + nodes.output(serving), e);
             }
             clients.awaitMore();
             clients.stopWithoutErrors();
@@ -103,7 +111,7 @@ class RollingUpgradeIT {
         Launch older = Launch.on(folder.resolve("older")).of(Release.latest().lib());
         byte[] large = new byte[5_000_000];
         new Random(1).nextBytes(large);
-        try (ApplianceProcess a = ApplianceProcess.start(newer);
+        try (RunningAppliance a = EmbeddedAppliance.start(newer);
                 ApplianceProcess b = ApplianceProcess.start(older);
                 Bucket atA = new Bucket(a.s3(), ApplianceCredentials.of(newer.data()), "both", 3);
                 Bucket atB = new Bucket(b.s3(), ApplianceCredentials.of(newer.data()), "both", 3)) {

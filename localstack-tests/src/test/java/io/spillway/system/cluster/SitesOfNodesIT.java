@@ -14,7 +14,9 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.ledger.AcknowledgedWrites;
 import io.spillway.system.ledger.Writers;
@@ -44,11 +46,11 @@ class SitesOfNodesIT {
         return new ObjectMapper().readTree(answer.out());
     }
 
-    private void awaitMore(Writers writers, ApplianceProcess door) throws Exception {
+    private void awaitMore(Writers writers) throws Exception {
         long enough = ledger.acknowledged() + SOME;
         Poll.awaitThat(SOME + " acknowledged writes", PATIENCE,
                 () -> ledger.acknowledged() >= enough || !writers.ended().isEmpty());
-        assertThat(writers.ended()).as("errors of clients of a node that said:%n%s", door.output()).isEmpty();
+        assertThat(writers.ended()).as("errors of clients").isEmpty();
     }
 
     private void audit(String where, Bucket bucket) throws Exception {
@@ -60,25 +62,23 @@ class SitesOfNodesIT {
     @Test
     void theSiteThatWritesLosesTheNodeThatLeads() throws Exception {
         Launch second = Launch.on(folder.resolve("second")).with("metachunk.size=1MiB");
-        try (Nodes nodes = Nodes.start(folder, 1); ApplianceProcess other = ApplianceProcess.start(second)) {
+        try (Nodes nodes = Nodes.start(folder, 1); RunningAppliance other = EmbeddedAppliance.start(second)) {
             ask(nodes.data(0), "site", "add", "b", "--endpoint", other.s3(), "--invitation",
                     ask(second.data(), "site", "invite").get("token").asText());
             ask(nodes.data(0), "site", "replicate", "--buckets", "*");
             try (Bucket bucket = nodes.bucket(0, BUCKET)) {
                 bucket.create();
             }
-            nodes.add();
-            nodes.add();
-            int victim = nodes.leader(0);
-            int door = (victim + 1) % 3;
-            try (Bucket bucket = nodes.bucket(door, BUCKET);
+            nodes.addEmbedded();
+            nodes.addEmbedded();
+            try (Bucket bucket = nodes.bucket(1, BUCKET);
                     Writers writers = Writers.start(Writers.Pace.CALM, ledger, bucket, random.nextLong())) {
-                awaitMore(writers, nodes.node(door));
-                nodes.node(victim).kill();
-                awaitMore(writers, nodes.node(door));
+                awaitMore(writers);
+                nodes.killLeader();
+                awaitMore(writers);
                 assertThat(writers.stop()).allMatch(Writers.StoppedWithoutError.class::isInstance);
             }
-            assertThat(ask(nodes.data(door), "site", "verify").get("equal").asBoolean()).isTrue();
+            assertThat(ask(nodes.data(1), "site", "verify").get("equal").asBoolean()).isTrue();
             try (Bucket there = new Bucket(other.s3(), ApplianceCredentials.of(nodes.data(0)), BUCKET)) {
                 audit("at the second site", there);
             }
@@ -102,9 +102,9 @@ class SitesOfNodesIT {
             try (Bucket bucket = new Bucket(site.s3(), ApplianceCredentials.of(first.data()), BUCKET)) {
                 bucket.create();
                 try (Writers writers = Writers.start(Writers.Pace.CALM, ledger, bucket, random.nextLong())) {
-                    awaitMore(writers, site);
+                    awaitMore(writers);
                     nodes.node(victim).kill();
-                    awaitMore(writers, site);
+                    awaitMore(writers);
                     assertThat(writers.stop()).allMatch(Writers.StoppedWithoutError.class::isInstance);
                 }
                 assertThat(ask(first.data(), "site", "verify").get("equal").asBoolean()).isTrue();

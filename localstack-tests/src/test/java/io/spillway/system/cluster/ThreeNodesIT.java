@@ -15,9 +15,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.crash.Rounds;
 import io.spillway.system.disk.LoopDisk;
@@ -46,7 +46,7 @@ class ThreeNodesIT {
     private final Random random = new Random();
 
     /** What a load balancer gets. */
-    private static int ready(ApplianceProcess node) {
+    private static int ready(RunningAppliance node) {
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(HttpRequest.newBuilder(node.admin().resolve("/health/ready")).build(),
                     BodyHandlers.discarding()).statusCode();
@@ -244,7 +244,7 @@ class ThreeNodesIT {
                     .contains("is taken by another process");
             nodes.add();
             assertThat(nodes.node(1).output()).contains("reads and writes stop while either is down");
-            nodes.add();
+            nodes.addEmbedded();
             for (String path : List.of("/files", "/admin", "/facts", "/chunks/")) {
                 assertThat(asStranger(nodes, path)).as(path).isEqualTo(403);
             }
@@ -261,9 +261,9 @@ class ThreeNodesIT {
                 assertThat(client.getObjectAsBytes(request -> request.bucket(BUCKET).key("old")).asByteArray())
                         .isEqualTo(bytes);
             }
-            assertThat(ready(nodes.node(2))).isEqualTo(200);
+            assertThat(ready(nodes.running(2))).isEqualTo(200);
             nodes.node(1).kill();
-            Poll.awaitThat("a node that is alone to say so", PATIENCE, () -> ready(nodes.node(2)) == 503);
+            Poll.awaitThat("a node that is alone to say so", PATIENCE, () -> ready(nodes.running(2)) == 503);
         }
     }
 }

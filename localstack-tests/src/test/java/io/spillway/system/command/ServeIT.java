@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,13 +105,12 @@ class ServeIT {
     @Test
     void explainShowsTheChunksOfAnObject() throws Exception {
         Path data = folder.resolve("data");
-        try (ApplianceProcess appliance = ApplianceProcess
-                .start(ApplianceProcess.Launch.on(data).with("metachunk.size=64KiB"));
+        try (RunningAppliance appliance = EmbeddedAppliance.start(Launch.on(data).with("metachunk.size=64KiB"));
                 Bucket bucket = new Bucket(appliance.s3(), ApplianceCredentials.of(data), "photos")) {
             bucket.create();
             bucket.put("a/b c.jpg", new byte[100_000]);
 
-            CommandProcess explained = CommandProcess.run("explain", "photos/a/b c.jpg", "--data", data);
+            CommandProcess explained = CommandProcess.within("explain", "photos/a/b c.jpg", "--data", data);
 
             assertThat(explained.err()).isEmpty();
             assertThat(explained.out()).contains("storage policy  single", "size            97.7 KiB (100000 bytes)")

@@ -246,7 +246,7 @@ class EncryptionKeysIT {
     void aRestoreKeepsARecoveryKeyThatHadNothingToOpenYet() throws Exception {
         Path plain = folder.resolve("plain");
         Path paper = folder.resolve("paper");
-        try (Site site = new Site(Site.on(folder.resolve("old"))).withBucket()) {
+        try (Site site = Site.embedded(folder.resolve("old")).withBucket()) {
             Files.writeString(paper, site.ask("key", "recovery", "rotate", "--yes").get("recoveryKey").asText());
             site.ask("target", "add", "plain", "--type", "directory", "--path", plain);
             site.ask("backup", "--to", "plain");
@@ -255,7 +255,7 @@ class EncryptionKeysIT {
                 "--path", plain, "--recovery-key", paper, "--trust-plain-backups", "--data", folder.resolve("new"));
         assertThat(restored.out()).as(restored.err()).contains("restored from target plain");
 
-        try (Site site = new Site(Site.on(folder.resolve("new")))) {
+        try (Site site = Site.embedded(folder.resolve("new"))) {
             CommandProcess check = site.run("key", "recovery", "check", "--recovery-key", paper);
             assertThat(check.code()).as(check.err()).isZero();
         }

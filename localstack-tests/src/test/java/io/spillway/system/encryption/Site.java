@@ -21,6 +21,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -48,13 +50,21 @@ final class Site implements AutoCloseable {
     private static final String MARKER = "confidential text ";
 
     final Launch launch;
-    final ApplianceProcess process;
+    final RunningAppliance process;
     S3Client s3;
 
     Site(Launch launch) throws IOException, InterruptedException {
+        this(launch, ApplianceProcess.start(launch));
+    }
+
+    private Site(Launch launch, RunningAppliance process) throws IOException {
         this.launch = launch;
-        process = ApplianceProcess.start(launch);
+        this.process = process;
         s3 = client(launch).build();
+    }
+
+    static Site embedded(Path data) throws IOException {
+        return new Site(on(data), EmbeddedAppliance.start(on(data)));
     }
 
     static Launch on(Path data) {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.cluster.Nodes;
@@ -90,7 +91,7 @@ class VaultIT {
             refused(403, "AccessDenied", () -> site.get("kms100", PLAIN));
             post("sys/seal", Map.of());
             refused(503, "ServiceUnavailable", () -> site.get("s3100", PLAIN));
-            assertThat(site.process.output()).doesNotContain(Files.readString(token));
+            assertThat(((ApplianceProcess) site.process).output()).doesNotContain(Files.readString(token));
         }
     }
 

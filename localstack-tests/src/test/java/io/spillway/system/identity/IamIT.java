@@ -7,7 +7,10 @@ import java.time.Duration;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.python.PythonTool;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +38,7 @@ class IamIT {
         }
     }
 
-    private void revokeTheLeakedKey(ApplianceProcess node, Path data) throws Exception {
+    private void revokeTheLeakedKey(RunningAppliance node, Path data) throws Exception {
         String key = leakedKey();
         assertThat(CommandProcess.within("key", "revoke", key, "--data", data).err()).contains("user/child",
                 "Nothing was done");
@@ -59,7 +62,7 @@ class IamIT {
         Path data = folder.resolve("data");
         Path cold = folder.resolve("cold");
         String before;
-        try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
+        try (RunningAppliance node = EmbeddedAppliance.start(Launch.on(data))) {
             IdentityScripts.run("iam.py", node, data,
                     PythonTool.installed("aws_cli", "/clients/aws_cli.lock").python());
             IdentityScripts.run("leak.py", node, data);
@@ -70,10 +73,10 @@ class IamIT {
             assertThat(CommandProcess.within("backup", "--to", "cold", "--data", data).code()).isZero();
         }
         Path restored = folder.resolve("restored");
-        assertThat(CommandProcess.run("restore", "--from", "cold", "--type", "directory", "--path", cold, "--yes",
+        assertThat(CommandProcess.within("restore", "--from", "cold", "--type", "directory", "--path", cold, "--yes",
                 "--master-key", data.resolve("master.key"), "--data", restored))
                 .matches(run -> run.code() == 0, "restored, with its inline object");
-        try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(restored))) {
+        try (RunningAppliance node = EmbeddedAppliance.start(Launch.on(restored))) {
             assertThat(CommandProcess.within("identity", "list", "--data", restored).out()).contains("user/alice")
                     .isEqualTo(before);
             revokeTheLeakedKey(node, restored);
@@ -84,8 +87,8 @@ class IamIT {
     void aStandbyGetsTheUsersOfAnAccountWithoutKeysOrBuckets() throws Exception {
         Path data = folder.resolve("paris");
         Path there = folder.resolve("lyon");
-        try (ApplianceProcess paris = ApplianceProcess.start(ApplianceProcess.Launch.on(data));
-                ApplianceProcess lyon = ApplianceProcess.start(ApplianceProcess.Launch.on(there))) {
+        try (RunningAppliance paris = EmbeddedAppliance.start(Launch.on(data));
+                RunningAppliance lyon = EmbeddedAppliance.start(Launch.on(there))) {
             IdentityScripts.run("keyless.py", paris, data);
             IdentityScripts.run("leak.py", paris, data);
             String invitation = new ObjectMapper()

@@ -6,7 +6,9 @@ import java.util.List;
 
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.cluster.Nodes;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.Tag;
@@ -26,16 +28,16 @@ class NamespaceFailoverIT {
     @TempDir
     private Path folder;
 
-    private static void pair(CommandLine primary, CommandLine secondary, ApplianceProcess at) throws IOException {
+    private static void pair(CommandLine primary, CommandLine secondary, RunningAppliance at) throws IOException {
         primary.done("site add b --endpoint", at.s3(), "--invitation",
                 secondary.json("site invite").get("token").asText());
     }
 
-    private static void awaitObject(Tenant tenant, ApplianceProcess at, String key, String text) throws IOException {
+    private static void awaitObject(Tenant tenant, RunningAppliance at, String key, String text) throws IOException {
         Poll.awaitThat("object " + key, SOON, () -> tenant.get(at, key).equals(text));
     }
 
-    private static void assertPrimary(Tenant tenant, ApplianceProcess primary, ApplianceProcess secondary, String key)
+    private static void assertPrimary(Tenant tenant, RunningAppliance primary, RunningAppliance secondary, String key)
             throws IOException {
         Poll.awaitThat("a write at the primary", SOON, () -> tenant.put(primary, key, LARGE + tenant.keyId()) == 200);
         awaitObject(tenant, secondary, key, LARGE + tenant.keyId());
@@ -108,8 +110,8 @@ class NamespaceFailoverIT {
 
     @Test
     void bucketsThatThePairingDoesNotSelectNeverLeave() throws Exception {
-        try (var a = ApplianceProcess.start(Launch.on(folder.resolve("a")));
-                var b = ApplianceProcess.start(Launch.on(folder.resolve("b")))) {
+        try (var a = EmbeddedAppliance.start(Launch.on(folder.resolve("a")));
+                var b = EmbeddedAppliance.start(Launch.on(folder.resolve("b")))) {
             List.of("a", "b").forEach(site -> CommandLine.of(folder.resolve(site)).done("namespace create lab"));
             Tenant lab = Tenant.create(folder.resolve("a"), "lab", REGION);
             lab.createBucket(a, "confidential");

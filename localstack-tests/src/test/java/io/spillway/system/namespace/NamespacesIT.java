@@ -16,9 +16,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
-import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.AutoClose;
@@ -43,7 +44,7 @@ class NamespacesIT {
     @TempDir
     private static Path folder;
     @AutoClose
-    private static ApplianceProcess node;
+    private static RunningAppliance node;
     private static Tenant main;
     private static Tenant lab;
 
@@ -52,7 +53,7 @@ class NamespacesIT {
         Path data = folder.resolve("data");
         Path disk = data.resolve("disk");
         Path flash = data.resolve("flash");
-        node = ApplianceProcess.start(Launch.on(data).with("volumes=" + disk + "," + flash, "slots.flash=" + flash,
+        node = EmbeddedAppliance.start(Launch.on(data).with("volumes=" + disk + "," + flash, "slots.flash=" + flash,
                 "storage-policies.fast=copies(1) on flash", "swift.address=127.0.0.1:0", "tier.release-grace=1s",
                 "tier.interval=200ms"));
         main = Tenant.create(data, "default", "us-east-1");
@@ -293,7 +294,7 @@ class NamespacesIT {
                     tenant.equals(lab) ? "lab~cold" : "cold",
                     "--path", folder.resolve(tenant.region()), "--master-key", folder.resolve("data/master.key"));
             assertThat(restore.out()).as(restore.err()).contains("restored from target");
-            try (var second = ApplianceProcess.start(Launch.on(restored).with("storage-policies.fast=copies(1)"))) {
+            try (var second = EmbeddedAppliance.start(Launch.on(restored).with("storage-policies.fast=copies(1)"))) {
                 assertThat(lab.get(second, "old")).isEqualTo(lab.region().repeat(20_000));
                 assertThat(main.get(second, "old"))
                         .isEqualTo(tenant.equals(lab) ? "InvalidAccessKeyId" : main.region().repeat(20_000));

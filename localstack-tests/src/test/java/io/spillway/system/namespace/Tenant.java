@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.function.CommandLine;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -32,20 +32,20 @@ record Tenant(CommandLine cli, String region, String keyId, String secret) {
                 key.get("secretAccessKey").asText());
     }
 
-    S3Client s3(ApplianceProcess node) {
+    S3Client s3(RunningAppliance node) {
         return S3Client.builder().endpointOverride(node.s3()).region(Region.of(region)).forcePathStyle(true)
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(keyId, secret)))
                 .build();
     }
 
-    void createBucket(ApplianceProcess node, String name) {
+    void createBucket(RunningAppliance node, String name) {
         try (S3Client s3 = s3(node)) {
             s3.createBucket(create -> create.bucket(name));
         }
     }
 
     /** Returns the HTTP status. A key that begins with "encrypted" gets server-side encryption. */
-    int put(ApplianceProcess node, String key, String text) {
+    int put(RunningAppliance node, String key, String text) {
         try (S3Client s3 = s3(node)) {
             return s3.putObject(put -> put.bucket(BUCKET).key(key)
                     .serverSideEncryption(key.startsWith("encrypted") ? "AES256" : null), RequestBody.fromString(text))
@@ -56,7 +56,7 @@ record Tenant(CommandLine cli, String region, String keyId, String secret) {
     }
 
     /** Returns the text, or the error code. */
-    String get(ApplianceProcess node, String key) {
+    String get(RunningAppliance node, String key) {
         try (S3Client s3 = s3(node)) {
             return s3.getObjectAsBytes(get -> get.bucket(BUCKET).key(key)).asUtf8String();
         } catch (S3Exception e) {

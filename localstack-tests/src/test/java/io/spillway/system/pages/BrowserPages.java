@@ -11,7 +11,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.FilePayload;
-import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.RunningAppliance;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -85,13 +85,13 @@ record BrowserPages(Console console) {
         shows(reason);
     }
 
-    void logIn(ApplianceProcess node, Path data) throws IOException {
+    void logIn(RunningAppliance node, Path data) throws IOException {
         openLogin(node);
         console.page().fill("#token", Files.readString(data.resolve("admin-token")).strip());
         submit("Log in");
     }
 
-    void logIn(ApplianceProcess node, String accessKey, String secret) {
+    void logIn(RunningAppliance node, String accessKey, String secret) {
         openLogin(node);
         console.page().getByText("Use an S3 access key").click();
         console.page().fill("#accessKey", accessKey);
@@ -99,7 +99,7 @@ record BrowserPages(Console console) {
         submit("Open my buckets");
     }
 
-    private void openLogin(ApplianceProcess node) {
+    private void openLogin(RunningAppliance node) {
         console.page().navigate("about:blank");
         console.page().context().clearCookies();
         console.page().navigate(node.admin() + "/login");

@@ -16,7 +16,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.microsoft.playwright.Page;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.cluster.Nodes;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AutoClose;
@@ -301,7 +304,7 @@ class ObjectPagesIT {
     @Tag("faults")
     void aReplicatedBucketIsReadOnlyAtTheSecondary() throws Exception {
         Path there = folder.resolve("lyon");
-        try (ApplianceProcess lyon = ApplianceProcess.start(ApplianceProcess.Launch.on(there))) {
+        try (RunningAppliance lyon = EmbeddedAppliance.start(ApplianceProcess.Launch.on(there))) {
             String token = new ObjectMapper()
                     .readTree(CommandProcess.within("site", "invite", "--data", there, "--json").out()).get("token")
                     .asText();

@@ -12,6 +12,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +31,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What a release stored opens whole in this build. */
 @Order(1)
 class ReleasedDataIT {
+    /** The fixture's open upload is as old as its recording. */
+    private static final String KEEP_UPLOADS = "store.idle-uploads=36500d";
+
     @TempDir
     Path folder;
 
@@ -36,11 +42,10 @@ class ReleasedDataIT {
     }
 
     private ApplianceProcess serve(String data) throws Exception {
-        // The fixture's open upload is as old as its recording.
-        return ApplianceProcess.start(ReleaseProgram.launch(folder, data).with("store.idle-uploads=36500d"));
+        return ApplianceProcess.start(ReleaseProgram.launch(folder, data).with(KEEP_UPLOADS));
     }
 
-    private S3Client client(ApplianceProcess appliance, String credentials) throws IOException {
+    private S3Client client(RunningAppliance appliance, String credentials) throws IOException {
         return StoredObjects.client(appliance.s3(), ApplianceCredentials.of(folder.resolve(credentials)));
     }
 
@@ -51,7 +56,7 @@ class ReleasedDataIT {
         return lines;
     }
 
-    private void assertAllObjects(Release release, ApplianceProcess appliance) throws IOException {
+    private void assertAllObjects(Release release, RunningAppliance appliance) throws IOException {
         try (S3Client s3 = client(appliance, "data"); S3Client tenant = client(appliance, ReleaseProgram.TENANT)) {
             for (String bucket : ReleaseProgram.buckets(release)) {
                 assertThat(StoredObjects.of(s3, bucket)).isEqualTo(recorded(release, bucket));
@@ -78,7 +83,7 @@ class ReleasedDataIT {
         assertThat(ask(data, "target", "prices", "entered").toString()).contains("0.0125");
     }
 
-    private void assertProtectedBucket(Release release, ApplianceProcess appliance) throws IOException {
+    private void assertProtectedBucket(Release release, RunningAppliance appliance) throws IOException {
         try (S3Client s3 = client(appliance, "data")) {
             assertThat(StoredObjects.of(s3, ReleaseProgram.PROTECTED))
                     .isEqualTo(recorded(release, ReleaseProgram.PROTECTED));
@@ -93,7 +98,7 @@ class ReleasedDataIT {
     }
 
     /** The state that backups of level 24 hold too. */
-    private void assertLevel24State(ApplianceProcess appliance, String data) throws IOException {
+    private void assertLevel24State(RunningAppliance appliance, String data) throws IOException {
         assertThat(ask(data, "identity", "list").toString()).contains("keyless:user/erin");
         assertThat(ask(data, "function", "test", "hello").toString()).contains("hello, world");
         assertThat(ask(data, "namespace", "list").toString()).contains(ReleaseProgram.LAB);
@@ -177,11 +182,12 @@ class ReleasedDataIT {
         if (release != Release.FORMAT_1) {
             restore.addAll(List.of("--recovery-key", folder.resolve("recovery-key"), "--trust-plain-backups"));
         }
-        CommandProcess restored = CommandProcess.run(restore.toArray());
+        CommandProcess restored = CommandProcess.within(restore.toArray());
         // What was on the lost node's disks alone is reported as lost.
         assertThat(restored.code()).as("%s", restored).isEqualTo(4);
 
-        try (ApplianceProcess appliance = serve("restored"); S3Client s3 = client(appliance, "data")) {
+        try (var appliance = EmbeddedAppliance.start(Launch.on(folder.resolve("restored")).with(KEEP_UPLOADS));
+                S3Client s3 = client(appliance, "data")) {
             s3.deleteObject(request -> request.bucket(target).key("recalled"));
             assertThat(StoredObjects.of(s3, target)).isEqualTo(
                     recorded(release, target).stream().filter(line -> !line.contains("/recalled ")).toList());

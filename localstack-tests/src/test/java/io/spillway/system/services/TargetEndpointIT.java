@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.release.Release;
 import org.junit.jupiter.api.AfterEach;
@@ -59,18 +62,18 @@ final class TargetEndpointIT {
         assertThat(command.code()).as("%s", command).isZero();
     }
 
-    private ApplianceProcess serve() throws Exception {
-        return ApplianceProcess.start(ApplianceProcess.Launch.on(data).with("tier.release-grace=0s"));
+    private RunningAppliance serve() throws Exception {
+        return EmbeddedAppliance.start(Launch.on(data).with("tier.release-grace=0s"));
     }
 
-    private Bucket films(ApplianceProcess appliance) throws IOException {
+    private Bucket films(RunningAppliance appliance) throws IOException {
         return new Bucket(appliance.s3(), ApplianceCredentials.of(data), "films");
     }
 
     @Test
     void aTargetKeepsItsIdentityAtANewEndpointAndThroughRestores() throws Exception {
         try (ModelledService other = new ModelledService(ServiceModel.R2)) {
-            try (ApplianceProcess appliance = serve(); Bucket films = films(appliance)) {
+            try (RunningAppliance appliance = serve(); Bucket films = films(appliance)) {
                 done(at(first, "target", "add", "cold", "--encryption", "off"));
                 done(at(other.endpoint(), "target", "add", "far", "--encryption", "off"));
                 films.create();
@@ -101,7 +104,7 @@ final class TargetEndpointIT {
             data = folder.resolve("restored");
             CommandProcess restore = at(other.endpoint(), "restore", "--from", "far", "--yes", "--json");
             assertThat(restore.out()).contains("in target cold, which was neither read nor fenced", "--master-key");
-            try (ApplianceProcess appliance = serve(); Bucket films = films(appliance)) {
+            try (RunningAppliance appliance = serve(); Bucket films = films(appliance)) {
                 done(at(second, "target", "add", "cold", "--encryption", "off"));
                 assertThat(films.read("k")).contains(FILM);
             }
@@ -118,7 +121,7 @@ final class TargetEndpointIT {
             done(spillway("backup", "--to", "cold"));
             assertThat(appliance.stop()).isZero();
         }
-        try (ApplianceProcess _ = serve()) {
+        try (RunningAppliance _ = serve()) {
             done(spillway("target", "remove", "twin"));
 
             assertThat(service.keys()).anyMatch(key -> key.contains("/keys/"));

@@ -14,7 +14,9 @@ import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.ledger.AcknowledgedWrites;
 import io.spillway.system.ledger.Writers;
@@ -110,8 +112,7 @@ class SecondSiteIT {
         Launch second = Launch.on(folder.resolve("b")).atPort(FreePorts.reserve());
         byte[] large = new byte[5 << 20];
         new Random(5).nextBytes(large);
-        ApplianceProcess a = ApplianceProcess.start(first);
-        try (ApplianceProcess b = ApplianceProcess.start(second)) {
+        try (ApplianceProcess a = ApplianceProcess.start(first); var b = EmbeddedAppliance.start(second)) {
             ask(first, "site", "add", "b", "--endpoint", b.s3(), "--invitation",
                     ask(second, "site", "invite").get("token").asText());
             ask(first, "site", "replicate", "--buckets", "*");
@@ -146,15 +147,14 @@ class SecondSiteIT {
                         .contains("site b does not hold this version");
             }
             a.kill();
-            a = ApplianceProcess.start(first);
-            assertThat(ask(first, "site", "replicate", "--buckets", "*").get("kept").toString()).contains(BUCKET);
-            assertThat(ask(first, "site", "verify").get("buckets")).isEmpty();
+            try (var _ = EmbeddedAppliance.start(first)) {
+                assertThat(ask(first, "site", "replicate", "--buckets", "*").get("kept").toString()).contains(BUCKET);
+                assertThat(ask(first, "site", "verify").get("buckets")).isEmpty();
+            }
             try (Bucket there = bucket(b, first)) {
                 assertThat(there.read("large")).contains(large);
                 assertThat(there.read("small")).contains(new byte[]{1});
             }
-        } finally {
-            a.close();
         }
     }
 
@@ -182,7 +182,7 @@ class SecondSiteIT {
         }
     }
 
-    private static Bucket bucket(ApplianceProcess at, Launch credentials) throws Exception {
+    private static Bucket bucket(RunningAppliance at, Launch credentials) throws Exception {
         return new Bucket(at.s3(), ApplianceCredentials.of(credentials.data()), BUCKET);
     }
 

@@ -38,8 +38,8 @@ class EveryStateIT extends SiteScenario {
         site.cli.done("policy pause resting");
         site.cli.done("policy pause s3-lifecycle --account partner");
         // The appliance's own S3 port refuses the deliveries.
-        site.cli.done("webhook add indexer --inside", site.process.s3());
-        site.cli.done("alert add chat --inside", site.process.s3());
+        site.cli.done("webhook add indexer --inside", site.node.s3());
+        site.cli.done("alert add chat --inside", site.node.s3());
     }
 
     /** A new kind of setting fails here until it has a check. */
@@ -71,8 +71,8 @@ class EveryStateIT extends SiteScenario {
 
     @Test
     void aPromotedSiteAndItsRestoreNeedNoSetUp() throws Exception {
-        Site a = start("a");
-        Site b = start("b");
+        Site a = startProcess("a");
+        Site b = startProcess("b");
         configure(a);
         a.cli.done("object link create hot-notes/a");
         a.pair(b, "hot-*");
@@ -83,7 +83,7 @@ class EveryStateIT extends SiteScenario {
         assertThat(b.cli.json("status").get("alarms")).isEmpty();
         assertConfigured(a);
 
-        a.process.kill();
+        a.kill();
         b.await("site promote --lost --yes");
         b.cli.done("master-key renew");
         assertConfigured(b);
@@ -95,7 +95,7 @@ class EveryStateIT extends SiteScenario {
         b.cli.done("object link create hot-notes/a");
         b.cli.done("site remove --yes");
         b.await("backup --to cold");
-        b.process.kill();
+        b.kill();
 
         var _ = restore("restored", "--master-key", b.data.resolve("master.key"));
         Site restored = start("restored");
@@ -104,7 +104,7 @@ class EveryStateIT extends SiteScenario {
                 .isEmpty();
         assertThat(get(restored.s3(), "hot-films", "old") + get(restored.s3(), "hot-films", "new"))
                 .isEqualTo(FILM + FILM);
-        restored.process.kill();
+        restored.node.close();
 
         assertThat(restore("blind")).contains("functions", "admin keys", "webhooks", "alert channels");
         Site blind = start("blind");
@@ -122,16 +122,14 @@ class EveryStateIT extends SiteScenario {
 
     @Test
     void nothingIsLostOrRevivedWithTheLeader() throws Exception {
-        Nodes nodes = Nodes.start(folder, 3);
+        Nodes nodes = Nodes.startForLossOfLeader(folder, 3);
         open.push(nodes);
-        Site any = new Site(nodes.data(0), nodes.node(0));
-        String revoked = any.newAdminKey("bert");
-        configure(any);
+        Site leader = new Site(nodes.data(0), nodes.node(0));
+        String revoked = leader.newAdminKey("bert");
+        configure(leader);
         // An election can interrupt it on a slow machine, and the manual then says to repeat it.
-        any.await("master-key renew");
-        int first = nodes.leader(0);
-        Site leader = new Site(nodes.data(first), nodes.node(first));
-        Site other = new Site(nodes.data((first + 1) % 3), nodes.node((first + 1) % 3));
+        leader.await("master-key renew");
+        Site other = new Site(nodes.data(1), nodes.running(1));
         assertThat(other.admits(revoked)).isTrue();
 
         JsonNode link = other.cli.json("object link create hot-notes/a");
@@ -141,7 +139,7 @@ class EveryStateIT extends SiteScenario {
         }
         leader.cli.done("object link revoke " + link.get("id").asText());
         leader.cli.done("admin-key delete bert");
-        leader.process.kill();
+        nodes.killLeader();
 
         other.await("admin-key list");
         assertThat(other.admits(revoked)).isFalse();

@@ -14,7 +14,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +32,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Appliances in processes of their own, driven by the command line and the AWS SDK. */
+/** Appliances that are driven by the command line and the AWS SDK. */
 abstract class SiteScenario {
     static final Duration SOON = Duration.ofMinutes(3);
 
@@ -48,12 +50,16 @@ abstract class SiteScenario {
     final class Site {
         final Path data;
         final CommandLine cli;
-        final ApplianceProcess process;
+        final RunningAppliance node;
 
-        Site(Path data, ApplianceProcess process) {
+        Site(Path data, RunningAppliance node) {
             this.data = data;
             this.cli = CommandLine.of(data);
-            this.process = process;
+            this.node = node;
+        }
+
+        void kill() throws InterruptedException {
+            ((ApplianceProcess) node).kill();
         }
 
         S3Client s3() throws IOException {
@@ -61,7 +67,7 @@ abstract class SiteScenario {
         }
 
         S3Client s3(AwsCredentialsProvider key) {
-            S3Client client = S3Client.builder().endpointOverride(process.s3()).region(Region.US_EAST_1)
+            S3Client client = S3Client.builder().endpointOverride(node.s3()).region(Region.US_EAST_1)
                     .forcePathStyle(true).credentialsProvider(key)
                     .httpClientBuilder(Apache5HttpClient.builder()).build();
             open.push(client);
@@ -90,7 +96,7 @@ abstract class SiteScenario {
         boolean admits(String token) throws Exception {
             try (var client = HttpClient.newHttpClient()) {
                 int status = client.send(
-                        HttpRequest.newBuilder(process.admin().resolve("/v1/targets"))
+                        HttpRequest.newBuilder(node.admin().resolve("/v1/targets"))
                                 .header("Authorization", "Bearer " + token).build(),
                         HttpResponse.BodyHandlers.discarding()).statusCode();
                 assertThat(status).isIn(200, 401);
@@ -108,7 +114,7 @@ abstract class SiteScenario {
         }
 
         void pair(Site secondary, String buckets, Object... options) throws IOException {
-            cli.done("site add b --endpoint " + secondary.process.s3() + " --invitation "
+            cli.done("site add b --endpoint " + secondary.node.s3() + " --invitation "
                     + secondary.cli.json("site invite").get("token").asText(), options);
             cli.done("site replicate --buckets", buckets);
             sync();
@@ -131,10 +137,21 @@ abstract class SiteScenario {
     }
 
     Site start(String name, String... settings) throws Exception {
-        Path data = folder.resolve(name);
-        var process = ApplianceProcess.start(Launch.on(data).with("tier.release-grace=0s").with(settings));
-        open.push(process);
-        return new Site(data, process);
+        return opened(name, EmbeddedAppliance.start(launch(name).with(settings)));
+    }
+
+    /** Starts a site that the test will kill. */
+    Site startProcess(String name) throws Exception {
+        return opened(name, ApplianceProcess.start(launch(name)));
+    }
+
+    private Launch launch(String name) {
+        return Launch.on(folder.resolve(name)).with("tier.release-grace=0s");
+    }
+
+    private Site opened(String name, RunningAppliance node) {
+        open.push(node);
+        return new Site(folder.resolve(name), node);
     }
 
     static void put(S3Client s3, String bucket, String key, String text) {

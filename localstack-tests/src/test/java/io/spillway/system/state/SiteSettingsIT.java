@@ -75,7 +75,7 @@ class SiteSettingsIT extends SiteScenario {
 
         Site cloud = start("cloud");
         cloud.s3().createBucket(request -> request.bucket("archive"));
-        a.cli.done("target add cold --type s3 --bucket archive --encryption off --endpoint", cloud.process.s3(),
+        a.cli.done("target add cold --type s3 --bucket archive --encryption off --endpoint", cloud.node.s3(),
                 "--credentials", ApplianceCredentials.file(cloud.data));
         a.sync();
         assertThat(a.failedDrill()).contains("target cold", "no credentials");
@@ -121,21 +121,21 @@ class SiteSettingsIT extends SiteScenario {
 
     @Test
     void aShredThatTheSecondaryMissedIsCompletedAndSparesWhatItWroteSince() throws Exception {
-        Site a = start("a");
-        Site b = start("b");
+        Site a = startProcess("a");
+        Site b = startProcess("b");
         AwsCredentialsProvider key = a.newKey("lab");
         put(a.s3(key), "files", "plain", "text");
         putEncrypted(a.s3(key), "before");
         a.pair(b, "*");
-        b.process.close();
+        b.kill();
         CommandProcess shred = a.cli.run("account shred lab --yes");
-        a.process.close();
+        a.kill();
 
         Site promoted = start("b");
         promoted.cli.done("site promote --lost --yes");
         putEncrypted(promoted.s3(key), "after");
         Site former = start("a");
-        former.cli.done("site move", promoted.process.s3());
+        former.cli.done("site move", promoted.node.s3());
         promoted.sync();
 
         assertThatThrownBy(() -> get(promoted.s3(key), "files", "before")).hasMessageContaining("destroyed");

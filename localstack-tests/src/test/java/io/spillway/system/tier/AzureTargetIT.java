@@ -118,13 +118,13 @@ class AzureTargetIT extends TierScenario {
 
     /** The master key is lost too, and with it the credentials for S3. So every byte comes from Azure. */
     private void restoreALostNode() throws Exception {
-        appliance.kill();
+        process().kill();
         stop();
         Files.move(data, folder.resolve("lost"));
         CommandProcess restored = restore();
         assertThat(restored.code()).as(restored.err() + restored.out()).isEqualTo(4);
         assertThat(restored.out().replaceAll("\\s+", " ")).contains("target other, which holds bytes of 3 objects");
-        serve();
+        serveEmbedded();
         everythingReads();
         assertThat(client.getObjectAsBytes(get -> get.bucket(PROTECTED).key("paper")).asByteArray()).isEqualTo(paper);
     }

@@ -116,6 +116,7 @@ class B2TierIT extends TierContract {
     }
 
     @Test
+    @Embedded
     void whatIsWrongWithAPlaceIsSaidAndSecretsAreShownNowhere() throws Exception {
         List<Object> words = new ArrayList<>(List.of("target", "add", "cold"));
         words.addAll(place("no-such-bucket"));
@@ -170,6 +171,7 @@ class B2TierIT extends TierContract {
 
     /** B2 repeats nothing by itself; where the answer is lost, the mark tells which of the versions is ours. */
     @Test
+    @Embedded
     void objectsStandUnderTheirOwnNamesAlsoWhenAnAnswerIsLost() throws Exception {
         byte[] film = random(2 * MIB, 42);
         client.putObject(put -> put.bucket(BUCKET).key("film.mov").contentType("video/quicktime")
@@ -214,6 +216,7 @@ class B2TierIT extends TierContract {
     }
 
     @Test
+    @Embedded
     void bytesThatWereChangedOnTheirWayAreNeverServed() throws Exception {
         byte[] film = random(MIB, 4);
         put("film.mov", film);

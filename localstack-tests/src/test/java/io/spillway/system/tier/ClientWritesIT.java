@@ -36,6 +36,7 @@ class ClientWritesIT extends TierScenario {
     }
 
     @Test
+    @Embedded
     void everyWriteGoesToTheClassThatItNames() throws Exception {
         addTarget();
         byte[] body = random(200_000, 1);
@@ -95,6 +96,7 @@ class ClientWritesIT extends TierScenario {
     }
 
     @Test
+    @Embedded
     void aJobThatKeepsTwoVersionsKeepsThem() {
         List<String> newestFirst = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -121,6 +123,7 @@ class ClientWritesIT extends TierScenario {
     }
 
     @Test
+    @Embedded
     void aListingOfUploadsKeepsToItsPrefixBehindAnAbortedMarker() {
         List<String> ids = Stream.of("a", "b", "c")
                 .map(key -> client.createMultipartUpload(request -> request.bucket(BUCKET).key(key)).uploadId())

@@ -70,6 +70,7 @@ class DirectoryTierIT extends TierContract {
     }
 
     @Test
+    @Embedded
     void whileATargetIsAwayReadersAreToldToComeAgainAndListingsStayRight() throws Exception {
         byte[] body = random(1000, 1);
         put("film.mov", body);
@@ -98,6 +99,7 @@ class DirectoryTierIT extends TierContract {
     }
 
     @Test
+    @Embedded
     void bytesThatWereChangedInTheTargetAreNeverServed() throws Exception {
         put("film.mov", random(1000, 2));
         addTarget();
@@ -116,6 +118,7 @@ class DirectoryTierIT extends TierContract {
     }
 
     @Test
+    @Embedded
     void aTargetTheRuleNamesMustBeThere() throws Exception {
         CommandProcess check = spillway("policy", "check", policy("{ tier: cold }"));
 

@@ -30,6 +30,7 @@ class FileAgeIT extends TierScenario {
     }
 
     @Test
+    @Embedded
     void planAndBillTellTheTwoAgesApartAndTheOldFilesMove() throws Exception {
         addTarget();
         upload("rclone", Map.of("mtime", "1457000000.25"));

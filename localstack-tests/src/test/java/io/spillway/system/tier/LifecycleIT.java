@@ -34,6 +34,7 @@ class LifecycleIT extends TierScenario {
     }
 
     @Test
+    @Embedded
     void objectsExpireAndMoveAsTheRulesOfTheirBucketSay() throws Exception {
         put("old/a", random(1000, 1));
         put("new/a", random(1000, 2));

@@ -178,7 +178,7 @@ class PairTierIT extends TierScenario {
     void aLostNodeIsRestoredFromEither(String left) throws Exception {
         tierToBoth();
         client.close();
-        appliance.kill();
+        process().kill();
         appliance.close();
         Files.move(data, folder.resolve("lost"));
         away(left.equals("near") ? "cold" : "near");

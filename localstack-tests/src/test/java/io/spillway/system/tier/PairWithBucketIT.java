@@ -92,7 +92,7 @@ class PairWithBucketIT extends TierScenario {
         everythingReads();
 
         client.close();
-        appliance.kill();
+        process().kill();
         appliance.close();
         Files.move(data, folder.resolve("lost"));
         CommandProcess restored = spillway("restore", "--yes", "--from", "near", "--type", "directory", "--path", near,

@@ -129,7 +129,7 @@ class S3TierIT extends TierContract {
 
         done(spillway("backup", "--to", "cold"));
         client.close();
-        appliance.kill();
+        process().kill();
         appliance.close();
         Path _ = Files.move(data, folder.resolve("lost"));
         CommandProcess restored = restore();
@@ -143,6 +143,7 @@ class S3TierIT extends TierContract {
     }
 
     @Test
+    @Embedded
     void aBucketWithoutVersionsTakesNoObjectsUnderTheirOwnNames() throws Exception {
         String plain = "plain-" + UUID.randomUUID();
         admin.createBucket(create -> create.bucket(plain));
@@ -154,6 +155,7 @@ class S3TierIT extends TierContract {
     }
 
     @Test
+    @Embedded
     void aBucketThatIsNotThereIsNamedAndSecretsAreShownNowhere() throws Exception {
         List<Object> words = new ArrayList<>(List.of("target", "add", "cold"));
         words.addAll(place("no-such-bucket-" + UUID.randomUUID()));

@@ -17,7 +17,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,6 +127,7 @@ abstract class TierContract extends TierScenario {
 
     @Test
     @EnabledIf("isTriedWhole")
+    @Embedded
     void aRecallBringsTheBytesBackAndLeavesNoGarbage() throws Exception {
         byte[] one = random(2 * MIB, 3);
         put("2026/one", one);
@@ -163,6 +167,7 @@ abstract class TierContract extends TierScenario {
 
     @Test
     @EnabledIf("isTriedWhole")
+    @Embedded
     void aCopyOfATieredObjectIsAnObjectOfItsOwn() throws Exception {
         byte[] body = random(2 * MIB, 8);
         put("source", body);
@@ -251,7 +256,7 @@ abstract class TierContract extends TierScenario {
         done(spillway("backup", "--to", "cold"));
         List<String> before = heads(kept);
         client.close();
-        appliance.kill();
+        process().kill();
         appliance.close();
         Path lost = Files.move(data, folder.resolve("lost"));
 
@@ -262,7 +267,7 @@ abstract class TierContract extends TierScenario {
         assertThat(Files.readString(data.resolve("lost-objects.jsonl"))).contains("notes.md", "tiny.md")
                 .doesNotContain("film.mov", "small/");
         assertThat(restore().err()).as("a node is never replaced").contains("there is a node in");
-        serve();
+        serveEmbedded();
         assertThat(heads(kept)).isEqualTo(before);
         assertThat(spillway("target", "list").out().replaceAll("\\s+", " ")).as("its settings are back")
                 .containsPattern("1,?000 objects").containsPattern("100(\\.0)? ?GiB");
@@ -285,8 +290,8 @@ abstract class TierContract extends TierScenario {
         done(spillway("backup", "--to", "cold"));
 
         ApplianceProcess.Launch former = ApplianceProcess.Launch.on(lost);
-        try (ApplianceProcess _ = ApplianceProcess.start(former)) {
-            CommandProcess refused = CommandProcess.run("backup", "--to", "cold", "--data", lost);
+        try (RunningAppliance _ = EmbeddedAppliance.start(former)) {
+            CommandProcess refused = CommandProcess.within("backup", "--to", "cold", "--data", lost);
             assertThat(refused.code()).isEqualTo(1);
             assertThat(refused.err()).contains("it belongs to cluster");
         }
@@ -304,7 +309,7 @@ abstract class TierContract extends TierScenario {
         done(spillway("backup", "--to", "cold"));
         Path credentials = Files.copy(data.resolve("credentials"), folder.resolve("credentials"));
         client.close();
-        appliance.kill();
+        process().kill();
         appliance.close();
         Path lost = Files.move(data, folder.resolve("lost"));
         Path tooShort = Files.write(folder.resolve("short.key"), new byte[7]);
@@ -331,6 +336,7 @@ abstract class TierContract extends TierScenario {
     /** Contents, names, and who its users are; and every key that opens something. */
     @Test
     @EnabledIf("isTriedWhole")
+    @Embedded
     void theTargetLearnsNothingOfItsUsers() throws Exception {
         addTarget();
         S3Client lawyers = account("duval-and-sons");
@@ -365,7 +371,7 @@ abstract class TierContract extends TierScenario {
                         .mapToObj(value -> Integer.toString(value, 32)).collect(Collectors.joining()), 32)
                         .toString(16).transform(hex -> "0".repeat(70 - hex.length()) + hex).substring(0, 64)));
         lawyers.close();
-        appliance.stop();
+        appliance.close();
 
         Map<String, byte[]> all = standing();
 
@@ -444,7 +450,7 @@ abstract class TierContract extends TierScenario {
         // Nobody can read the bucket's former backups either, and a bucket without one answers 503.
         done(spillway("backup", "--to", "cold"));
         client.close();
-        appliance.kill();
+        process().kill();
         appliance.close();
         // What somebody has hidden leaves a marker, which holds nothing.
         assertThat(standing()).anySatisfy((name, _) -> assertThat(name).contains("/keys/"))

@@ -22,9 +22,13 @@ import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
+import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -51,7 +55,8 @@ abstract class TierScenario {
     Path data;
     S3Client client;
     ApplianceProcess.Launch launch;
-    ApplianceProcess appliance;
+    RunningAppliance appliance;
+    private boolean embedded;
 
     /** The words of {@code target add NAME} that make the test's own, empty place a target. */
     abstract List<String> place() throws Exception;
@@ -66,7 +71,8 @@ abstract class TierScenario {
     }
 
     @BeforeEach
-    void start() throws Exception {
+    void start(TestInfo test) throws Exception {
+        embedded = test.getTestMethod().orElseThrow().isAnnotationPresent(Embedded.class);
         data = folder.resolve("data");
         launch = ApplianceProcess.Launch.on(data).with("metachunk.size=1MiB").with(haste().toArray(String[]::new));
         serve();
@@ -80,8 +86,14 @@ abstract class TierScenario {
     }
 
     void serve() throws Exception {
-        appliance = ApplianceProcess.start(launch);
+        appliance = embedded ? EmbeddedAppliance.start(launch) : ApplianceProcess.start(launch);
         client = client(appliance.s3());
+    }
+
+    /** Starts the node in the tests' JVM, for the part of a test that follows its last kill. */
+    void serveEmbedded() throws Exception {
+        embedded = true;
+        serve();
     }
 
     S3Client client(URI s3) throws Exception {
@@ -102,9 +114,14 @@ abstract class TierScenario {
                 .overrideConfiguration(override -> override.retryStrategy(retries -> retries.maxAttempts(1))).build();
     }
 
+    ApplianceProcess process() {
+        assertThat(embedded).as("a test that signals its node cannot be @Embedded").isFalse();
+        return (ApplianceProcess) appliance;
+    }
+
     void killAndServe() throws Exception {
         client.close();
-        appliance.kill();
+        process().kill();
         appliance.close();
         serve();
     }

@@ -23,7 +23,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -232,7 +234,7 @@ class FolderImportIT {
         Launch first = Launch.on(out.resolve("first"));
         Object[] fromS3 = {"import", "s3://burnt", "from-s3", "--endpoint", appliance.s3(), "--credentials",
                 launch.data().resolve("credentials"), "--wait"};
-        try (ApplianceProcess _ = ApplianceProcess.start(first)) {
+        try (RunningAppliance _ = EmbeddedAppliance.start(first)) {
             Operator before = new Operator(first.data());
             before.ask("target", "add", "safe", "--type", "directory", "--path", out.resolve("safe"));
             before.ask("import", share, "from-share", "--wait");
@@ -240,11 +242,11 @@ class FolderImportIT {
             before.ask("backup", "--to", "safe");
         }
         Operator after = new Operator(out.resolve("second"));
-        CommandProcess restore = CommandProcess.run("restore", "--from", "safe", "--type", "directory", "--path",
+        CommandProcess restore = CommandProcess.within("restore", "--from", "safe", "--type", "directory", "--path",
                 out.resolve("safe"), "--yes", "--data", after.data());
         assertThat(restore.code()).as(restore.err()).isEqualTo(4);
 
-        try (ApplianceProcess _ = ApplianceProcess.start(Launch.on(after.data()))) {
+        try (RunningAppliance _ = EmbeddedAppliance.start(Launch.on(after.data()))) {
             assertThat(objects(after.ask("import", share, "from-share", "--wait"), "/progress/copied")).isEqualTo(2);
             assertThat(objects(after.ask(fromS3), "/progress/copied")).isEqualTo(2);
             assertThat(after.run("lost").out()).contains("no object is lost");

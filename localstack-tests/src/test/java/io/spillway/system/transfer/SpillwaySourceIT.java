@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
-import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
+import io.spillway.system.appliance.RunningAppliance;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -25,11 +26,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Imports from another Spillway. */
 class SpillwaySourceIT extends S3ImportContract {
-    private static ApplianceProcess other;
+    private static RunningAppliance other;
 
     @BeforeAll
     static void startSource() throws Exception {
-        other = ApplianceProcess.start(Launch.on(home.resolve("source")));
+        other = EmbeddedAppliance.start(Launch.on(home.resolve("source")));
     }
 
     @AfterAll

@@ -1,0 +1,14 @@
+package io.spillway.system.appliance;
+
+import java.io.IOException;
+import java.net.URI;
+
+/** A node that a test has started, as its clients see it. */
+public interface RunningAppliance extends AutoCloseable {
+    URI s3();
+
+    URI admin();
+
+    @Override
+    void close() throws IOException;
+}
