@@ -482,7 +482,12 @@
                   <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
                   <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
                 </annotationProcessorPaths>
+                <!-- Only through this API does javac heed procloader. .ci/run provides that class. -->
+                <forceLegacyJavacApi>true</forceLegacyJavacApi>
                 <compilerArgs combine.children="append">
+                  <arg>-XDprocloader=SharedPluginLoader</arg>
+                  <!-- That API also reports the jars that the manifest of a library names in vain. -->
+                  <arg>-Xlint:-path</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                 </compilerArgs>
