@@ -486,7 +486,7 @@
                 <forceLegacyJavacApi>true</forceLegacyJavacApi>
                 <compilerArgs combine.children="append">
                   <arg>-XDprocloader=SharedPluginLoader</arg>
-                  <!-- That API also reports the jars that the manifest of a library names in vain. -->
+                  <!-- That API also warns of missing jars in the Class-Path of a library's manifest. -->
                   <arg>-Xlint:-path</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>

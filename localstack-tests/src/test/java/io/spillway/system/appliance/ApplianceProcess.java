@@ -140,6 +140,11 @@ public final class ApplianceProcess implements RunningAppliance {
         return Files.readString(output);
     }
 
+    @Override
+    public String logForFailure() throws IOException {
+        return output();
+    }
+
     /** SIGKILL; returns when it is gone. */
     public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();

@@ -16,8 +16,8 @@ import io.spillway.system.appliance.ApplianceProcess.Launch;
 
 /**
  * A whole node with real ports inside the tests' JVM, where its classes are already loaded and compiled. Closing it is
- * an orderly stop, and all such nodes share their logs. So a test that crashes a node, reads its logs or limits its
- * heap needs an {@link ApplianceProcess}.
+ * an orderly stop, and all such nodes share their logs and transfer meters. So a test needs an {@link ApplianceProcess}
+ * to crash a node, limit its heap, or read its logs, its {@code activity} or a single node's {@code cluster audit}.
  */
 public final class EmbeddedAppliance implements RunningAppliance {
     private final Appliance appliance;
@@ -52,6 +52,11 @@ public final class EmbeddedAppliance implements RunningAppliance {
     @Override
     public URI admin() {
         return appliance.admin();
+    }
+
+    @Override
+    public String logForFailure() {
+        return "(the node's log is in the output file of the test class)";
     }
 
     @Override

@@ -9,6 +9,9 @@ public interface RunningAppliance extends AutoCloseable {
 
     URI admin();
 
+    /** Returns what a failure's message should quote of the node's log. */
+    String logForFailure() throws IOException;
+
     @Override
     void close() throws IOException;
 }

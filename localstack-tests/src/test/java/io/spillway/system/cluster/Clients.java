@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Clients of one node that write to a bucket of their own, and what was acknowledged to them. */
 final class Clients implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** The writes before and after each step. Those during a step come on top. */
     private static final long SOME = Boolean.getBoolean("spillway.faults") ? 60 : 30;
 
     private final Nodes nodes;
@@ -56,7 +57,7 @@ final class Clients implements AutoCloseable {
     void audit(int node) throws Exception {
         try (Bucket there = nodes.bucket(node, name)) {
             assertThat(ledger.audit(there::read, there::keys)).as("%s at node %d after %d writes; it said:%n%s", name,
-                    node, ledger.acknowledged(), nodes.output(node)).isEmpty();
+                    node, ledger.acknowledged(), nodes.running(node).logForFailure()).isEmpty();
         }
     }
 

@@ -107,7 +107,7 @@ class ErasureCodingIT {
         Launch launch = sixDisks("data");
         Path data = launch.data();
         Path cold = folder.resolve("cold");
-        try (RunningAppliance node = EmbeddedAppliance.start(launch);
+        try (ApplianceProcess node = ApplianceProcess.start(launch);
                 Bucket bucket = new Bucket(node.s3(), ApplianceCredentials.of(data), BUCKET)) {
             bucket.create();
             byte[] parts = body("parts", 7_000_000);

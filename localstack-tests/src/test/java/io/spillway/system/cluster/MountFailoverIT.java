@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 
+import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.mount.MountProcess;
 import org.junit.jupiter.api.Test;
@@ -20,12 +21,13 @@ class MountFailoverIT {
         try (Nodes nodes = Nodes.startForLossOfLeader(folder, 3)) {
             try (Bucket bucket = nodes.bucket(1, "share")) {
                 bucket.create();
+                ApplianceProcess leader = nodes.leadingProcess();
                 try (MountProcess mount = new MountProcess("share", folder.resolve("mount"), nodes.data(0),
-                        nodes.node(0).s3(), nodes.running(1).s3())) {
+                        leader.s3(), nodes.running(1).s3())) {
                     mount.sh("echo synced >before");
                     try (OutputStream file = Files.newOutputStream(mount.path("large"))) {
                         file.write(large, 0, large.length / 2);
-                        nodes.killLeader();
+                        leader.kill();
                         file.write(large, large.length / 2, large.length / 2);
                     }
                     assertThat(mount.sh("mv before after; cat after")).isEqualTo("synced");

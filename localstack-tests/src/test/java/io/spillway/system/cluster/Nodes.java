@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.FreePorts;
@@ -83,7 +82,7 @@ public final class Nodes implements AutoCloseable {
         return nodes;
     }
 
-    /** Starts node 0 as a process, and embeds the others. {@link #killLeader} is the only fault that they suit. */
+    /** Starts node 0 as a process, and embeds the others. Only {@link #leadingProcess} can be killed. */
     public static Nodes startForLossOfLeader(Path folder, int count) throws IOException, InterruptedException {
         Nodes nodes = start(folder, 1);
         try {
@@ -97,18 +96,22 @@ public final class Nodes implements AutoCloseable {
         return nodes;
     }
 
-    /** Kills node 0 while it leads. It normally leads from the start, but an election may have replaced it. */
-    public void killLeader() throws IOException, InterruptedException {
+    /** Returns node 0 when it leads. It normally does from the start, but an election may have replaced it. */
+    public ApplianceProcess leadingProcess() throws IOException {
         if (leader(0) != 0) {
             giveLeadByLockingTheOthers(0);
         }
-        node(0).kill();
+        return node(0);
     }
 
     void giveLeadByLockingTheOthers(int index) throws IOException {
         CommandLine cli = CommandLine.of(data(index));
-        List<String> others = IntStream.range(0, launches.size()).filter(other -> other != index).mapToObj(this::id)
-                .toList();
+        List<String> others = new ArrayList<>();
+        for (int other = 0; other < launches.size(); other++) {
+            if (other != index) {
+                others.add(id(other));
+            }
+        }
         for (String other : others) {
             Poll.awaitThat("the lock", TIMEOUT, () -> cli.run("node lock", other).code() == 0);
         }
@@ -118,11 +121,10 @@ public final class Nodes implements AutoCloseable {
         }
     }
 
-    String id(int index) {
-        Matcher line = Pattern.compile("([0-9a-f-]{36}) +" + Pattern.quote(address(index)))
-                .matcher(spillway(0, "cluster", "status"));
-        assertThat(line.find()).as("node %d in the status", index).isTrue();
-        return line.group(1);
+    String id(int index) throws IOException {
+        Pattern line = Pattern.compile("([0-9a-f-]{36}) +" + Pattern.quote(address(index)));
+        return Poll.until(TIMEOUT, () -> line.matcher(spillway(0, "cluster", "status")).results().findFirst(),
+                () -> true).orElseThrow(() -> new AssertionError("the status omits node " + index)).group(1);
     }
 
     void add() throws IOException, InterruptedException {
@@ -230,11 +232,6 @@ public final class Nodes implements AutoCloseable {
         running.get(index).close();
         launches.set(index, launches.get(index).of(PackagedAppliance.lib()));
         running.set(index, EmbeddedAppliance.start(launches.get(index)));
-    }
-
-    /** What a node has printed, for the message of a failure. */
-    String output(int index) throws IOException {
-        return running(index) instanceof ApplianceProcess node ? node.output() : "see the output of the test";
     }
 
     /** Stops a node as an operator would, and starts another build in its place. */

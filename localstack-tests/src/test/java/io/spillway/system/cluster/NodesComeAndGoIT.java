@@ -1,5 +1,6 @@
 package io.spillway.system.cluster;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +60,7 @@ class NodesComeAndGoIT {
         }
     }
 
-    private static String volume(Nodes nodes, int node) {
+    private static String volume(Nodes nodes, int node) throws IOException {
         Matcher line = Pattern.compile("\"volume\":\"([^\"]+)\",\"node\":\"" + nodes.id(node))
                 .matcher(nodes.spillway(0, "services", "--json").replaceAll("\\s", ""));
         assertThat(line.find()).isTrue();

@@ -95,7 +95,7 @@ class RollingUpgradeIT {
             try {
                 step.take();
             } catch (IOException e) {
-                throw new AssertionError("the serving node said:\n" + nodes.output(serving), e);
+                throw new AssertionError("the serving node said:\n" + nodes.running(serving).logForFailure(), e);
             }
             clients.awaitMore();
             clients.stopWithoutErrors();

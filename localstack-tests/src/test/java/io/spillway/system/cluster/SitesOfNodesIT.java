@@ -46,11 +46,11 @@ class SitesOfNodesIT {
         return new ObjectMapper().readTree(answer.out());
     }
 
-    private void awaitMore(Writers writers) throws Exception {
+    private void awaitMore(Writers writers, RunningAppliance node) throws Exception {
         long enough = ledger.acknowledged() + SOME;
         Poll.awaitThat(SOME + " acknowledged writes", PATIENCE,
                 () -> ledger.acknowledged() >= enough || !writers.ended().isEmpty());
-        assertThat(writers.ended()).as("errors of clients").isEmpty();
+        assertThat(writers.ended()).as("errors of clients of a node that said:%n%s", node.logForFailure()).isEmpty();
     }
 
     private void audit(String where, Bucket bucket) throws Exception {
@@ -71,11 +71,12 @@ class SitesOfNodesIT {
             }
             nodes.addEmbedded();
             nodes.addEmbedded();
+            ApplianceProcess leader = nodes.leadingProcess();
             try (Bucket bucket = nodes.bucket(1, BUCKET);
                     Writers writers = Writers.start(Writers.Pace.CALM, ledger, bucket, random.nextLong())) {
-                awaitMore(writers);
-                nodes.killLeader();
-                awaitMore(writers);
+                awaitMore(writers, nodes.running(1));
+                leader.kill();
+                awaitMore(writers, nodes.running(1));
                 assertThat(writers.stop()).allMatch(Writers.StoppedWithoutError.class::isInstance);
             }
             assertThat(ask(nodes.data(1), "site", "verify").get("equal").asBoolean()).isTrue();
@@ -102,9 +103,9 @@ class SitesOfNodesIT {
             try (Bucket bucket = new Bucket(site.s3(), ApplianceCredentials.of(first.data()), BUCKET)) {
                 bucket.create();
                 try (Writers writers = Writers.start(Writers.Pace.CALM, ledger, bucket, random.nextLong())) {
-                    awaitMore(writers);
+                    awaitMore(writers, site);
                     nodes.node(victim).kill();
-                    awaitMore(writers);
+                    awaitMore(writers, site);
                     assertThat(writers.stop()).allMatch(Writers.StoppedWithoutError.class::isInstance);
                 }
                 assertThat(ask(first.data(), "site", "verify").get("equal").asBoolean()).isTrue();

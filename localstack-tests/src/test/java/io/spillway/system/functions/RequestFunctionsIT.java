@@ -3,8 +3,6 @@ package io.spillway.system.functions;
 import java.nio.file.Path;
 
 import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
-import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.identity.IdentityScripts;
 import org.junit.jupiter.api.Test;
@@ -18,7 +16,7 @@ class RequestFunctionsIT {
     @Test
     void noRequestBypassesAFunctionAlsoRightAfterARestart(@TempDir Path folder) throws Exception {
         Path data = folder.resolve("data");
-        try (var node = EmbeddedAppliance.start(ApplianceProcess.Launch.on(data))) {
+        try (ApplianceProcess node = ApplianceProcess.start(ApplianceProcess.Launch.on(data))) {
             IdentityScripts.run("request_functions.py", node, data, "fill");
             assertThat(CommandProcess.within("function", "deploy", REDACT, "--name", "reads", "--on", "get:mail/out/",
                     "--data", data)).matches(run -> run.code() == 0);

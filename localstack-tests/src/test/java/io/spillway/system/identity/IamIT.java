@@ -76,7 +76,7 @@ class IamIT {
         assertThat(CommandProcess.within("restore", "--from", "cold", "--type", "directory", "--path", cold, "--yes",
                 "--master-key", data.resolve("master.key"), "--data", restored))
                 .matches(run -> run.code() == 0, "restored, with its inline object");
-        try (RunningAppliance node = EmbeddedAppliance.start(Launch.on(restored))) {
+        try (ApplianceProcess node = ApplianceProcess.start(Launch.on(restored))) {
             assertThat(CommandProcess.within("identity", "list", "--data", restored).out()).contains("user/alice")
                     .isEqualTo(before);
             revokeTheLeakedKey(node, restored);

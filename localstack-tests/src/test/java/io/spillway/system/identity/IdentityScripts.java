@@ -24,6 +24,6 @@ public final class IdentityScripts {
                         .map(Object::toString).toList(),
                         Map.of("AWS_CONFIG_FILE", data.resolve("no-config").toString(), "AWS_EC2_METADATA_DISABLED",
                                 "true", "PYTHONWARNINGS", "ignore"));
-        assertThat(run.code()).as(run.output()).isZero();
+        assertThat(run.code()).as("%s%n%s", run.output(), node.logForFailure()).isZero();
     }
 }

@@ -16,7 +16,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.microsoft.playwright.Page;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.Bucket;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;

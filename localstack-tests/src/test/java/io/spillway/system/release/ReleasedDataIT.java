@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
@@ -186,7 +185,9 @@ class ReleasedDataIT {
         // What was on the lost node's disks alone is reported as lost.
         assertThat(restored.code()).as("%s", restored).isEqualTo(4);
 
-        try (var appliance = EmbeddedAppliance.start(Launch.on(folder.resolve("restored")).with(KEEP_UPLOADS));
+        // In another working directory, the node reaches only the target that it was restored from.
+        try (var appliance = EmbeddedAppliance
+                .start(ReleaseProgram.launch(folder, "restored").startedBy().with(KEEP_UPLOADS));
                 S3Client s3 = client(appliance, "data")) {
             s3.deleteObject(request -> request.bucket(target).key("recalled"));
             assertThat(StoredObjects.of(s3, target)).isEqualTo(

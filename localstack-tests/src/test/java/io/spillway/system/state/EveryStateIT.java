@@ -5,6 +5,7 @@ import java.net.URL;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.cluster.api.state.StateKind;
+import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.cluster.Nodes;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
@@ -129,6 +130,7 @@ class EveryStateIT extends SiteScenario {
         configure(leader);
         // An election can interrupt it on a slow machine, and the manual then says to repeat it.
         leader.await("master-key renew");
+        ApplianceProcess process = nodes.leadingProcess();
         Site other = new Site(nodes.data(1), nodes.running(1));
         assertThat(other.admits(revoked)).isTrue();
 
@@ -139,7 +141,7 @@ class EveryStateIT extends SiteScenario {
         }
         leader.cli.done("object link revoke " + link.get("id").asText());
         leader.cli.done("admin-key delete bert");
-        nodes.killLeader();
+        process.kill();
 
         other.await("admin-key list");
         assertThat(other.admits(revoked)).isFalse();

@@ -17,7 +17,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
 import io.spillway.system.appliance.RunningAppliance;

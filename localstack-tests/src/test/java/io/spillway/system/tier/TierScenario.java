@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
-import io.spillway.system.appliance.ApplianceProcess.Launch;
 import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.command.CommandProcess;
