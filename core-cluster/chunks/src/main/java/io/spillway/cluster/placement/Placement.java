@@ -19,6 +19,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Conscience.VolumeScore;
+import io.spillway.cluster.conscience.Mark;
 
 /**
  * Chooses distinct volumes for the files of a metachunk, at random and weighted by score. Among several nodes, each
@@ -65,11 +66,23 @@ public final class Placement {
             throw new ObjectStoreException.InsufficientStorage(policy + " needs " + least + " writable volumes"
                     + (apart ? ", each on another node" : "") + "; of " + conscience.volumes().size() + " there are "
                     + takers + ", and " + places.chosen.size()
-                    + " of them qualify. Free space on them, repair them, or add volumes"
+                    + " of them qualify. " + remedy()
                     + (policy.slots().isEmpty() ? "" : "; the setting slots says which volumes are in a slot")
                     + (policy.spread().isPresent() ? "; cluster.location says where a node is" : ""));
         }
         return places.volumesFrom(0);
+    }
+
+    private String remedy() {
+        Optional<Mark> lock = Optional.of(new Mark.Locked(0));
+        long locked = conscience.volumes().stream()
+                .filter(volume -> lock.equals(conscience.mark(volume.id()))
+                        || lock.equals(conscience.mark(volume.node())))
+                .count();
+        return locked == 0
+                ? "Free space on them, repair them, or add volumes"
+                : "An operator has locked " + locked + " of the volumes or their nodes; unlock them (see \"spillway"
+                        + " volume list\"), free space on the others, or add volumes";
     }
 
     /** Whether a write has failed on another node's volume whose last report was good. The next report will give the cause. */

@@ -26,6 +26,7 @@ import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Conscience.OtherNode;
+import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.conscience.Scoring;
 import io.spillway.cluster.conscience.StatusOnlyVolume;
@@ -72,6 +73,17 @@ class PlacementTest {
                 .isInstanceOf(ObjectStoreException.InsufficientStorage.class).hasMessageContaining("copies(2)");
         assertThatThrownBy(() -> over(empty, fuller).place(TWO, Set.of(empty.id())))
                 .isInstanceOf(ObjectStoreException.InsufficientStorage.class);
+    }
+
+    @Test
+    void aRefusalNamesTheLockThatCausedIt() {
+        Conscience conscience = new Conscience(List.of(empty, fuller), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+                InstantSource.fixed(Instant.EPOCH));
+        conscience.marked(Map.of(fuller.id().toString(), new Mark.Locked(0)));
+
+        assertThatThrownBy(() -> new Placement(conscience, new Random(1)).place(TWO, Set.of()))
+                .hasMessageContaining("An operator has locked 1 of the volumes or their nodes; unlock");
+        assertThatThrownBy(() -> over(empty, full).place(TWO, Set.of())).hasMessageNotContaining("lock");
     }
 
     @Test
