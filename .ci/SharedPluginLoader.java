@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Lets all runs of javac in one JVM share the classes of Error Prone. Otherwise each module loads and JIT-compiles them
- * again, which costs more than its checks do. javac creates this loader for {@code -XDprocloader}, and uses its own if
+ * again. javac creates this loader for {@code -XDprocloader}, and uses its own if
  * this class is missing.
  */
 public final class SharedPluginLoader extends ClassLoader {

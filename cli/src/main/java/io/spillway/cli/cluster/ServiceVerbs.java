@@ -30,7 +30,7 @@ abstract class ServiceVerbs extends ConsoleCommand {
     abstract Stream<String> others(ServicesAnswer services);
 
     @Command(description = {"Keeps its score at 0 for maintenance, so that new data goes elsewhere.",
-            "Load balancers avoid a locked node by /health/ready, and another node becomes the leader."}, footer = {
+            "Load balancers avoid a locked node by /health/ready, and an unlocked node becomes the leader."}, footer = {
                     "%nExample:", "  spillway ${PARENT-COMMAND-NAME} lock 0b1c7f0e"})
     int lock(@Parameters(paramLabel = "ID", description = ID) String id,
             @Option(names = "--score", paramLabel = "0..100", defaultValue = "0", description = "The maximum score. Default: ${DEFAULT-VALUE}") int score,

@@ -9,7 +9,7 @@ public interface RunningAppliance extends AutoCloseable {
 
     URI admin();
 
-    /** Returns what a failure's message should quote of the node's log. */
+    /** Returns the node's log, or where to find it, for the message of a failed assertion. */
     String logForFailure() throws IOException;
 
     @Override

@@ -82,7 +82,7 @@ public final class Nodes implements AutoCloseable {
         return nodes;
     }
 
-    /** Starts node 0 as a process, and embeds the others. Only {@link #leadingProcess} can be killed. */
+    /** Starts node 0 as a process, which a failover test can kill, and the other nodes in the tests' JVM. */
     public static Nodes startForLossOfLeader(Path folder, int count) throws IOException, InterruptedException {
         Nodes nodes = start(folder, 1);
         try {
@@ -96,15 +96,15 @@ public final class Nodes implements AutoCloseable {
         return nodes;
     }
 
-    /** Returns node 0 when it leads. It normally does from the start, but an election may have replaced it. */
+    /** Returns node 0, after transferring the leadership to it if another node has won an election. */
     public ApplianceProcess leadingProcess() throws IOException {
         if (leader(0) != 0) {
-            giveLeadByLockingTheOthers(0);
+            transferLeadershipByLocks(0);
         }
         return node(0);
     }
 
-    void giveLeadByLockingTheOthers(int index) throws IOException {
+    void transferLeadershipByLocks(int index) throws IOException {
         CommandLine cli = CommandLine.of(data(index));
         List<String> others = new ArrayList<>();
         for (int other = 0; other < launches.size(); other++) {
@@ -115,7 +115,7 @@ public final class Nodes implements AutoCloseable {
         for (String other : others) {
             Poll.awaitThat("the lock", TIMEOUT, () -> cli.run("node lock", other).code() == 0);
         }
-        Poll.awaitThat("the lead of node " + index, TIMEOUT, () -> leader(index) == index);
+        Poll.awaitThat("the leadership of node " + index, TIMEOUT, () -> leader(index) == index);
         for (String other : others) {
             Poll.awaitThat("the unlock", TIMEOUT, () -> cli.run("node unlock", other).code() == 0);
         }
@@ -138,7 +138,7 @@ public final class Nodes implements AutoCloseable {
         register(ApplianceProcess.start(invited(launch)), launch, port);
     }
 
-    /** Adds a node that the test does not kill. */
+    /** Adds a node that runs in the tests' JVM, and therefore cannot be killed. */
     void addEmbedded() throws IOException {
         int port = freePorts();
         Launch launch = nextLaunch(port);
@@ -184,7 +184,7 @@ public final class Nodes implements AutoCloseable {
         return (ApplianceProcess) running.get(index);
     }
 
-    /** A node that may be embedded. */
+    /** Returns a node, whether it is a process or runs in the tests' JVM. */
     public RunningAppliance running(int index) {
         return running.get(index);
     }
@@ -227,7 +227,7 @@ public final class Nodes implements AutoCloseable {
         running.set(index, ApplianceProcess.start(launches.get(index)));
     }
 
-    /** Ends a node, and starts it in the tests' JVM for the part of a test that follows its last kill. */
+    /** Restarts a node in the tests' JVM, which is cheaper than a process. It cannot be killed afterwards. */
     void restartEmbedded(int index) throws IOException {
         running.get(index).close();
         launches.set(index, launches.get(index).of(PackagedAppliance.lib()));

@@ -27,14 +27,15 @@ class ScaleOutIT {
     private Nodes nodes;
 
     @Test
-    void theLeadGoesToTheOnlyNodeThatIsNotLocked() throws Exception {
+    void theOnlyUnlockedNodeBecomesTheLeader() throws Exception {
         nodes = Nodes.start(folder, 0);
         for (int node = 0; node < 3; node++) {
             nodes.addEmbedded();
         }
         // Each node has a turn, because the order of the members decides between equal successors.
         for (int node : List.of(1, 2, 0)) {
-            nodes.giveLeadByLockingTheOthers(node);
+            // This fails if the node does not become the leader.
+            nodes.transferLeadershipByLocks(node);
         }
     }
 

@@ -35,7 +35,7 @@ public record CommandProcess(int code, String out, String err) {
         return run(PATIENCE, environment, arguments);
     }
 
-    /** For a command that needs no environment, working directory or signal of its own. */
+    /** Runs a command in the tests' JVM, with that JVM's environment and working directory. */
     public static CommandProcess within(Object... arguments) {
         var out = new StringWriter();
         var err = new StringWriter();

@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** What a release stored opens whole in this build. */
 @Order(1)
 class ReleasedDataIT {
-    /** The fixture's open upload is as old as its recording. */
+    /** Keeps the node from aborting the fixture's multipart upload, which has been idle since it was recorded. */
     private static final String KEEP_UPLOADS = "store.idle-uploads=36500d";
 
     @TempDir

@@ -89,7 +89,7 @@ abstract class TierScenario {
         client = client(appliance.s3());
     }
 
-    /** Starts the node in the tests' JVM, for the part of a test that follows its last kill. */
+    /** Starts the node in the tests' JVM, which is cheaper than a process. It cannot be killed afterwards. */
     void serveEmbedded() throws Exception {
         embedded = true;
         serve();
