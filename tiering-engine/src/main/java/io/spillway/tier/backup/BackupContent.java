@@ -36,6 +36,9 @@ public record BackupContent(Optional<EncryptionKey> key, InlineObjects inline) {
 
     /** Whether a full backup is due although nothing has changed. A base keeps the bytes of objects that its increments delete. */
     boolean outdates(List<StoredBackups.Entry> chain, Instant now, Instant horizon) {
+        if (chain.getLast().name().isMisdated(now)) {
+            return true;
+        }
         Instant base = chain.getFirst().name().made();
         return switch (inline) {
             case InlineObjects.None _ -> false;

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,11 @@ import io.spillway.tier.target.Targets;
  * in this order. {@link BackupTurns} says which backups run at the same time.
  */
 public final class BackupMaker {
+    /** Scheduled backups above this size run one at a time, which bounds their scratch space. */
+    private static final long LARGE_BYTES = 16 << 20;
+    /** As many as a scheduled backup runs at once: each time, another of them may take the space that was freed. */
+    private static final int MAX_WAITS_FOR_SPACE = 16;
+
     private final ContainerBackups containers;
     private final NamespaceBackups namespace;
     private final Candidates candidates;
@@ -57,6 +63,13 @@ public final class BackupMaker {
     private final Map<String, BackupTurns> turns = new ConcurrentHashMap<>();
     /** The subjects of alarms about buckets: at most as many as there are. */
     private final Set<String> alarmed = ConcurrentHashMap.newKeySet();
+    /**
+     * The directory's time at the last renewal in each target, while that time is ahead of the dates in backups' names.
+     * Garbage is due by the directory's time. A forgotten entry costs one more backup.
+     */
+    private final Map<Renewal, Instant> renewals = new ConcurrentHashMap<>();
+
+    private record Renewal(ContainerRef container, String fingerprint) {}
 
     /**
      * Who makes backups, and where their files are written meanwhile.
@@ -181,7 +194,7 @@ public final class BackupMaker {
             throws ObjectStoreException, CloudException, IOException {
         BackupContent wanted = wanted(container, target);
         return wanted.hasInlineOf(last) && folder(container, target).isIntact(last.object(), stored)
-                && !wanted.outdates(stored.chain(nameOf(last.object())), tools.time().instant(), horizon());
+                && !wanted.outdates(stored.chain(nameOf(last.object())), containers.date(), horizon());
     }
 
     private Backup all(ContainerRef container, Target target)
@@ -227,7 +240,7 @@ public final class BackupMaker {
                             .anyMatch(member -> member.fingerprint().equals(backup.fingerprint())))
                     .findFirst();
             return former.isEmpty() || due.areWorth(container, target.name(), committed, weight * former.get().length(),
-                    made(former.get()), tools.time().instant())
+                    made(former.get()), containers.date())
                             ? Optional.of(inEach(target,
                                     member -> with(container, member, backup -> backup.sequence() >= last)))
                             : Optional.empty();
@@ -255,22 +268,36 @@ public final class BackupMaker {
                 : new Backup.Sent(send(container, target, true));
     }
 
-    /** When the newest backup of the container in each target was made. */
+    /** Returns the directory's time that the container's newest backup in each target is known to cover. */
     public Map<RemoteObject, Instant> times(ContainerRef container) throws ObjectStoreException {
         return containers.recorded(container).stream().map(Recorded::object)
-                .collect(Collectors.toMap(Function.identity(), BackupMaker::made));
+                .collect(Collectors.toMap(Function.identity(), backup -> Collections.max(List.of(made(backup),
+                        renewals.getOrDefault(new Renewal(container, backup.fingerprint()), Instant.MIN)))));
     }
 
-    /** Sends another backup, though the container may not have changed; answers when it was made. */
+    /**
+     * Sends another backup, even of an unchanged container, without waiting for large backups of others. Returns the
+     * directory's time that it covers.
+     */
     public Instant renew(ContainerRef container, Target target)
             throws ObjectStoreException, CloudException, IOException {
-        RemoteObject sent = waitedFor(container,
-                () -> send(container, target, true));
+        Instant begun = tools.time().instant();
+        RemoteObject sent = waitedFor(container, () -> {
+            BackupFolder folder = folder(container, target);
+            try (Turn turn = turn(folder)) {
+                return send(container, folder, turn, true);
+            }
+        });
+        if (begun.isAfter(made(sent))) {
+            renewals.put(new Renewal(container, sent.fingerprint()), begun);
+            return begun;
+        }
+        renewals.clear();
         return made(sent);
     }
 
     private Instant horizon() {
-        return tools.time().instant().minus(place.retention());
+        return containers.date().minus(place.retention());
     }
 
     private BackupFolder folder(ContainerRef container, Target target) {
@@ -281,23 +308,33 @@ public final class BackupMaker {
     private RemoteObject send(ContainerRef container, Target target, boolean mayContinue)
             throws ObjectStoreException, CloudException, IOException {
         BackupFolder folder = folder(container, target);
-        try (Turn turn = turn(folder)) {
-            StoredBackups bases = mayContinue
-                    && recorded(container, target).filter(last -> !last.marks().isEmpty()).isPresent()
-                            ? folder.copies()
-                            : new StoredBackups(List.of());
-            // Holds and keys may change during this wait, so they are read after it.
-            Path _ = turn.emptyFile();
-            BackupContent wanted = wanted(container, target);
+        try (Turn turn = containers.copyBytes(container) > LARGE_BYTES
+                ? turns(target).takeAfterLargeBackups(folder.folder())
+                : turn(folder)) {
+            return send(container, folder, turn, mayContinue);
+        }
+    }
+
+    private RemoteObject send(ContainerRef container, BackupFolder folder, Turn turn, boolean mayContinue)
+            throws ObjectStoreException, CloudException, IOException {
+        StoredBackups bases = mayContinue
+                && recorded(container, folder.target()).filter(last -> !last.marks().isEmpty()).isPresent()
+                        ? folder.copies()
+                        : new StoredBackups(List.of());
+        for (int waits = 0;; waits++) {
+            // Holds and keys may change during a wait, so they are read after it.
+            BackupContent wanted = wanted(container, folder.target());
             try {
                 return send(container, folder, turn, bases, wanted);
             } catch (ObjectStoreException.InsufficientStorage e) {
+                if (waits < MAX_WAITS_FOR_SPACE && turn.awaitScratchSpace()) {
+                    continue;
+                }
                 if (wanted.inline() instanceof InlineObjects.None) {
                     throw e;
                 }
                 // Releases wait for this backup, and they are what frees the disk.
-                return send(container, folder, turn, bases,
-                        new BackupContent(wanted.key(), new InlineObjects.None()));
+                return send(container, folder, turn, bases, new BackupContent(wanted.key(), new InlineObjects.None()));
             }
         }
     }
@@ -311,11 +348,11 @@ public final class BackupMaker {
                 .filter(backup -> !backup.marks().isEmpty() && content.isThatOf(backup));
         List<StoredBackups.Entry> parents = last.isEmpty()
                 ? List.of()
-                : bases.continued(nameOf(last.get().object()), tools.time().instant());
+                : bases.continued(nameOf(last.get().object()), containers.date());
         List<Long> earlier = last.map(backup -> backup.marks().subList(0, parents.size())).orElse(List.of());
         Path scratch = turn.emptyFile();
         // Before the copy, so that it knows all that happened by then.
-        long made = tools.time().millis();
+        long made = containers.date().toEpochMilli();
         tools.failpoints().before(Step.BACKUP_COPY);
         ContainerBackups.Copy copy = containers.copyTo(container, scratch, earlier.reversed().stream().findFirst(),
                 content.inline());
@@ -412,7 +449,7 @@ public final class BackupMaker {
                 horizon());
         try (Turn turn = turn(folder)) {
             Path scratch = turn.emptyFile();
-            long made = tools.time().millis();
+            long made = containers.date().toEpochMilli();
             tools.failpoints().before(Step.NAMESPACE_COPY);
             long index = namespace.copyNamespaceTo(scratch);
             if (!NamespaceName.DEFAULT.contains(target.name())) {
@@ -434,7 +471,10 @@ public final class BackupMaker {
     }
 
     private Turn turn(BackupFolder folder) throws IOException {
-        return turns.computeIfAbsent(folder.target().name(), name -> new BackupTurns(place.scratch(), name))
-                .take(folder.folder());
+        return turns(folder.target()).take(folder.folder());
+    }
+
+    private BackupTurns turns(Target target) {
+        return turns.computeIfAbsent(target.name(), name -> new BackupTurns(place.scratch(), name));
     }
 }

@@ -1,5 +1,6 @@
 package io.spillway.tier.backup;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -17,7 +18,7 @@ import io.spillway.cloud.api.CloudKey;
  *
  * @param sequence of the last change in it; of a namespace's copy, the last entry of the log
  * @param term of the node that made it
- * @param millis when it was made, by the directory's time, so that it compares with when garbage is due
+ * @param millis when it was made, by the clock; never later than the directory's time, by which garbage is due
  * @param parent the backup that an incremental one builds on, without its own parent; no part of the order
  */
 public record BackupName(long sequence, long term, long millis,
@@ -63,6 +64,11 @@ public record BackupName(long sequence, long term, long millis,
 
     public Instant made() {
         return Instant.ofEpochMilli(millis);
+    }
+
+    /** Whether a clock that was ahead has dated it. The clocks of healthy nodes differ by less than a minute. */
+    public boolean isMisdated(Instant now) {
+        return made().isAfter(now.plus(Duration.ofMinutes(1)));
     }
 
     /** The day on which it was made, in UTC. */

@@ -4,78 +4,117 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 import io.spillway.cloud.api.CloudSource;
 
 /**
- * Orders the backups to one target. Those of one file run one after the other, since each prunes and continues the last. Different
- * files share one scratch file, which a small copy leaves before its upload.
+ * Orders the backups to one target. Backups of one file run one after the other, since each prunes and continues the
+ * last. Each has its own scratch file, so backups of different files wait for each other only to save disk space.
  */
 final class BackupTurns {
-    /** Most increments, and the whole metadata of a small bucket. */
-    private static final int IN_MEMORY = 1 << 20;
-
     private final Path directory;
-    private final Path file;
-    private final ReentrantLock scratch = new ReentrantLock(true);
+    private final String prefix;
+    private final ReentrantLock large = new ReentrantLock(true);
     /** The folders whose backups are under way; one for each thread at most. */
     private final Set<String> busy = new HashSet<>();
+    /** The scratch files in use; one for each busy folder at most. */
+    private final Set<Path> files = new HashSet<>();
+    private long filesCreated;
 
     BackupTurns(Path directory, String target) {
         this.directory = directory;
-        this.file = directory.resolve("backup-" + target + ".sqlite");
+        this.prefix = "backup-" + target;
     }
 
     /** Waits until no other backup writes to this folder of the target. */
     synchronized Turn take(String folder) throws InterruptedIOException {
+        await(() -> busy.add(folder));
+        return new Turn(folder);
+    }
+
+    /** Waits for the other large backups first. The folder stays free meanwhile, for the bucket's protection rounds. */
+    Turn takeAfterLargeBackups(String folder) throws InterruptedIOException {
+        large.lock();
         try {
-            while (!busy.add(folder)) {
+            return take(folder);
+        } catch (InterruptedIOException e) {
+            large.unlock();
+            throw e;
+        }
+    }
+
+    private synchronized void await(BooleanSupplier condition) throws InterruptedIOException {
+        try {
+            while (!condition.getAsBoolean()) {
                 wait();
             }
-            return new Turn(folder);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the backup was stopped");
         }
     }
 
-    /** For one thread. */
+    private synchronized Path reserveFile() throws IOException {
+        Files.createDirectories(directory);
+        if (filesCreated == 0) {
+            // A crash may have left files behind, and earlier releases gave theirs no number.
+            try (var leftovers = Files.newDirectoryStream(directory, prefix + "{@*,.sqlite}")) {
+                for (Path leftover : leftovers) {
+                    Files.deleteIfExists(leftover);
+                }
+            }
+        }
+        Path file = directory.resolve(prefix + "@" + ++filesCreated + ".sqlite");
+        files.add(file);
+        return file;
+    }
+
+    /** A turn belongs to one thread. */
     final class Turn implements AutoCloseable {
         private final String folder;
+        private Optional<Path> file = Optional.empty();
 
         private Turn(String folder) {
             this.folder = folder;
         }
 
-        /** Waits for the scratch file, and returns its path, at which nothing is. */
+        /** Returns the path of a scratch file that does not exist yet, and deletes this turn's previous one. */
         Path emptyFile() throws IOException {
-            if (!scratch.isHeldByCurrentThread()) {
-                scratch.lock();
-            }
-            Files.createDirectories(directory);
-            Files.deleteIfExists(file);
-            return file;
+            deleteFile();
+            file = Optional.of(reserveFile());
+            return file.orElseThrow();
         }
 
         /** Returns what was written to {@link #emptyFile}. */
         CloudSource written() throws IOException {
-            if (Files.size(file) > IN_MEMORY) {
-                return FileSource.of(file);
-            }
-            var copy = new CloudSource.BytesSource(Files.readAllBytes(file));
-            leaveFile();
-            return copy;
+            return FileSource.of(file.orElseThrow());
         }
 
-        private void leaveFile() throws IOException {
-            if (scratch.isHeldByCurrentThread()) {
-                try {
-                    Files.deleteIfExists(file);
-                } finally {
-                    scratch.unlock();
+        /** Waits until the backups that use scratch space now have freed it. Returns false if there are none. */
+        boolean awaitScratchSpace() throws IOException {
+            deleteFile();
+            synchronized (BackupTurns.this) {
+                Set<Path> others = Set.copyOf(files);
+                await(() -> Collections.disjoint(files, others));
+                return !others.isEmpty();
+            }
+        }
+
+        private void deleteFile() throws IOException {
+            try {
+                if (file.isPresent()) {
+                    Files.deleteIfExists(file.get());
+                }
+            } finally {
+                synchronized (BackupTurns.this) {
+                    file.ifPresent(files::remove);
+                    BackupTurns.this.notifyAll();
                 }
             }
         }
@@ -83,11 +122,14 @@ final class BackupTurns {
         @Override
         public void close() throws IOException {
             try {
-                leaveFile();
+                deleteFile();
             } finally {
                 synchronized (BackupTurns.this) {
                     busy.remove(folder);
                     BackupTurns.this.notifyAll();
+                }
+                if (large.isHeldByCurrentThread()) {
+                    large.unlock();
                 }
             }
         }

@@ -113,7 +113,7 @@ public record StoredBackups(List<Entry> all) {
      */
     List<Entry> continued(BackupName last, Instant now) {
         List<Entry> chain = chain(last);
-        if (chain.isEmpty() || chain.getFirst().name.made().plus(OLDEST_BASE).isBefore(now)
+        if (chain.isEmpty() || last.isMisdated(now) || chain.getFirst().name.made().plus(OLDEST_BASE).isBefore(now)
                 || chain.stream().skip(1).mapToLong(Entry::length).sum() > chain.getFirst().length) {
             return List.of();
         }

@@ -2,6 +2,7 @@ package io.spillway.cluster.api.transition;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +37,12 @@ public interface ContainerBackups {
      */
     Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
             throws ObjectStoreException, IOException;
+
+    /** Estimates the size of a full backup of the container. */
+    long copyBytes(ContainerRef container) throws ObjectStoreException;
+
+    /** The date for a backup that begins now. Unlike the directory's time, it follows a clock that was corrected. */
+    Instant date();
 
     /** Which inline objects have their bytes in a backup. */
     sealed interface InlineObjects {

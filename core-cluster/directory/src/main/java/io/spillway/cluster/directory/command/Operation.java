@@ -44,4 +44,12 @@ public record Operation(OperationId id, Instant time, Command command, Optional<
     public Instant clock() {
         return time.minus(ahead.orElse(Duration.ZERO));
     }
+
+    /**
+     * Estimates the true time, in milliseconds. Where the log's time is ahead of the clock, one of the two is wrong:
+     * the one that is further from the time that has certainly passed.
+     */
+    public static long commitTime(long logTime, long passed, long clock) {
+        return Math.min(logTime, passed - clock > logTime - passed ? passed : clock);
+    }
 }

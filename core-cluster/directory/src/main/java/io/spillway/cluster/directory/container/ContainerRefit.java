@@ -153,7 +153,7 @@ public final class ContainerRefit {
                 case GOES -> close(tx, manner.graces());
             };
             Optional<Rebuilt.Protected> protection = fate == Fate.STAYS
-                    ? Fallback.apply(tx, manner.volumes(), made)
+                    ? Fallback.apply(tx, manner.volumes(), made, manner.now())
                     : Optional.empty();
             header.counted = header.lastChange;
             header.store(file);

@@ -32,14 +32,23 @@ final class Fallback {
         this.volumes = volumes;
     }
 
-    /** @param made when the backup was made */
-    static Optional<Rebuilt.Protected> apply(Transaction restore, VolumesAtHand volumes, Instant made) {
+    /**
+     * Applies the fallback, and returns how far the bucket is complete.
+     *
+     * @param made when the backup was made
+     * @param now the time of the restore
+     */
+    static Optional<Rebuilt.Protected> apply(Transaction restore, VolumesAtHand volumes, Instant made,
+            Instant now) {
         Transaction tx = restore.by(HistoryLog.ROLLBACK);
         ProtectionRow protection = ProtectionRow.of(tx);
         if (protection.target() == null) {
             return Optional.empty();
         }
-        long point = Math.min(made.toEpochMilli(), UnprotectedTable.oldest(tx.file()).orElse(Long.MAX_VALUE) - 1);
+        // A backup that a fast clock has dated proves only the changes that were logged before that clock went wrong.
+        long covered = made.isAfter(now) ? HistoryLog.lastTimeUpTo(tx.file(), now.toEpochMilli())
+                .orElse(protection.since() <= now.toEpochMilli() ? protection.since() : 0) : made.toEpochMilli();
+        long point = Math.min(covered, UnprotectedTable.oldest(tx.file()).orElse(Long.MAX_VALUE) - 1);
         protection.published(null, null).store(tx);
         var fallback = new Fallback(tx, volumes);
         long first = fallback.markLost();

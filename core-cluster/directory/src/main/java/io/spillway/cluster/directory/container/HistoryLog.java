@@ -245,6 +245,10 @@ final class HistoryLog {
         return first(file) > seq + 1;
     }
 
+    static Optional<Long> lastTimeUpTo(Database file, long time) {
+        return file.one("SELECT time FROM history WHERE time<=? ORDER BY seq DESC LIMIT 1", row -> row.number(1), time);
+    }
+
     static Optional<Long> timeBehind(Database file, long seq) {
         return file.one("SELECT * FROM history WHERE seq>? ORDER BY seq LIMIT 1", Event::read, seq).map(Event::time);
     }

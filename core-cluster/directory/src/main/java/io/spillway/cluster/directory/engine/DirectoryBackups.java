@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -38,6 +40,8 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     private static final long INCREMENTAL_FROM = 1 << 20;
 
     private final DirectoryRouter router;
+    /** The estimated size of the copies that are being written, so that no two count on the same free space. */
+    private final AtomicLong reservedBytes = new AtomicLong();
 
     DirectoryBackups(DirectoryRouter router) {
         this.router = router;
@@ -68,6 +72,16 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
         return router.outdatedByMoves();
     }
 
+    @Override
+    public long copyBytes(ContainerRef container) throws ObjectStoreException {
+        return router.read(container, ContainerReads::copyBytes);
+    }
+
+    @Override
+    public Instant date() {
+        return Instant.ofEpochMilli(router.time().commitTime());
+    }
+
     private enum Kind {
         FULL, BASE, INCREMENT
     }
@@ -75,10 +89,21 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     private Copy write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
             throws ObjectStoreException, IOException {
         refuseExisting(file);
-        long needed = since.isPresent() ? 0 : router.read(container, ContainerReads::copyBytes);
+        long needed = since.isPresent() ? 0 : copyBytes(container);
+        long others = reservedBytes.getAndAdd(needed);
+        try {
+            long free = Math.max(0, DirectoryRoom.forCopy(router.settings(), file) - others);
+            return write(container, file, since, inline, needed, free);
+        } finally {
+            reservedBytes.addAndGet(-needed);
+        }
+    }
+
+    private Copy write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, long needed,
+            long free) throws ObjectStoreException, IOException {
         // The estimate goes by the last backup, which says nothing of a copy without the inline objects that it had.
         boolean mayBeLess = inline instanceof InlineObjects.None && router.level().isAtLeast(FormatLevel.V25);
-        long room = DirectoryRoom.forCopy(router.settings(), file) / (inline instanceof InlineObjects.Unheld ? 2 : 1);
+        long room = free / (inline instanceof InlineObjects.Unheld ? 2 : 1);
         if (needed > room && !mayBeLess) {
             throw noRoom(needed, room, file);
         }

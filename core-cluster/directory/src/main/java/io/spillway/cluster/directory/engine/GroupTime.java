@@ -106,6 +106,12 @@ final class GroupTime {
         return asked.toEpochMilli() > now ? asked.toEpochMilli() : passed(now);
     }
 
+    /** Returns the {@linkplain Operation#commitTime commit time} of an operation that is proposed now. */
+    synchronized long commitTime() {
+        long now = now();
+        return Operation.commitTime(now, passed(now), lastClock);
+    }
+
     /** A command as it is proposed now. */
     Operation operation(OperationId id, Origin origin, Command command) {
         long now = now();
