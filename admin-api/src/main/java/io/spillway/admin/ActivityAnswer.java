@@ -48,7 +48,7 @@ public record ActivityAnswer(String kind, String name, String run, boolean runni
     /** {@code 1 GiB of 3 GiB, 98 MiB/s, 21 s left, limited by the line}, in less than 80 columns. */
     public String progress() {
         if (!running && bytesLeft != null) {
-            return "waiting, " + new DataSize(bytesLeft) + " left; for the cause, run: spillway status";
+            return "waiting, " + new DataSize(bytesLeft) + " left; see: spillway job list, spillway status";
         }
         return new DataSize(bytes) + (bytesLeft == null ? "" : " of " + new DataSize(bytes + bytesLeft)) + ", "
                 + new DataSize(bytesPerSecond) + "/s"

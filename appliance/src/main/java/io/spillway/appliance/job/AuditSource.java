@@ -44,7 +44,8 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
                         ? JobState.PAUSED
                         : report.over() ? JobState.DONE : JobState.RUNNING)
                 .begun(report.began().orElseThrow()).done(report.count(AuditReport.Figure.OBJECTS), "remote object")
-                .problem(order.flatMap(JobOrder::problem).or(report::waits)).pausable(paused -> {
+                .problem(order.flatMap(JobOrder::problem).or(report::waits))
+                .blockedIf(jobs.isBlocked(AuditJobs.id(report.target()))).pausable(paused -> {
                     node.get().registry().levels().require(FormatLevel.V25, "pausing an audit");
                     jobs.order(AuditJobs.id(report.target()), paused, 0);
                 });

@@ -34,7 +34,7 @@ record BucketMoveSource(ClusterMembership nodes) implements JobSource {
                         move.to() == groups.groupOf(move.bucket()) && groups.moves().isCancelled(move.bucket())
                                 ? JobState.CANCELLING
                                 : JobState.RUNNING)
-                        .problem(move.problem())
+                        .problem(move.problem()).blockedIf(move.problem().isPresent())
                         .on(JobAction.CANCEL, () -> groups.moves().request(bucket.ref(), groups.groupOf(bucket.ref())),
                                 JobState.RUNNING))
                 .stream()).toList();

@@ -52,6 +52,7 @@ final class JobView {
     private @Nullable Long total;
     private String unit = "object";
     private @Nullable String problem;
+    private boolean blocked;
     private long failures;
     private @Nullable RateLimit limit;
     private long rate;
@@ -67,7 +68,8 @@ final class JobView {
 
     /** A runner's job, with the actions that it accepts. */
     static <J extends StoredJob<J>> JobView of(JobRunner<J> runner, J job, String id, String kind, String title) {
-        JobView view = new JobView(id, kind, title, job.state()).begun(job.begun()).problem(job.problem());
+        JobView view = new JobView(id, kind, title, job.state()).begun(job.begun()).problem(job.problem())
+                .blockedIf(runner.isBlocked(job.id()));
         Stream.of(JobAction.values())
                 .filter(action -> runner.outcome(job, action).filter(next -> next != job.state()).isPresent())
                 .forEach(action -> view.actions.put(action, () -> runner.control(job.id(), action)));
@@ -101,6 +103,20 @@ final class JobView {
     JobView problem(Optional<String> text) {
         problem = text.orElse(null);
         return this;
+    }
+
+    /** Marks the problem as a fault, unlike a wait for a queue, a budget or an archive. */
+    JobView blockedIf(boolean fault) {
+        blocked = fault;
+        return this;
+    }
+
+    boolean isBlocked() {
+        return blocked;
+    }
+
+    JobState state() {
+        return state;
     }
 
     JobView findings(List<String> lines) {

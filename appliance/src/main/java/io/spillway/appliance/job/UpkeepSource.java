@@ -61,7 +61,8 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
                 .failures(sum.applyAsLong(Job.UNREAD), "buckets that could not be read")
                 .failures(sum.applyAsLong(EncryptionJob.VERSIONED), "unencrypted versions in versioned buckets")
                 .failures(sum.applyAsLong(EncryptionJob.TIERED), "tiered objects without server-side encryption")
-                .problem(order.problem()).pausable(paused -> upkeep.order(name, paused, order.bytesPerSecond()))
+                .problem(order.problem()).blockedIf(upkeep.isBlocked(name))
+                .pausable(paused -> upkeep.order(name, paused, order.bytesPerSecond()))
                 .limit(order.bytesPerSecond(), rate -> upkeep.order(name, order.isPaused(), rate));
         runs.stream().map(Job.Progress::begun).max(Comparator.naturalOrder())
                 .ifPresent(begun -> view.begun(begun).done(sum.applyAsLong(Repair.EXAMINED),

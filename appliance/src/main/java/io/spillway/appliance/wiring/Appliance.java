@@ -18,6 +18,7 @@ import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.appliance.doctor.Doctor;
+import io.spillway.appliance.job.JobAlarms;
 import io.spillway.appliance.log.Logs;
 import io.spillway.appliance.metrics.Metrics;
 import io.spillway.appliance.node.Bootstrap;
@@ -30,6 +31,7 @@ import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.UsageCounter;
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.restore.RemoteRemains;
+import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.NodeIdentity;
@@ -106,6 +108,7 @@ public final class Appliance implements AutoCloseable {
             context.getBean(RollbackJobs.class).start();
             context.getBean(ClusterNode.class).salvages().start(context.getBean(RemoteRemains.Finder.class));
             context.getBean(FunctionTriggers.class).start();
+            watchJobs(context);
         }
         context.getBean(TransferRequests.class).jobs().start();
         this.shutdown = context.getBean(ShutdownStack.class);
@@ -192,5 +195,13 @@ public final class Appliance implements AutoCloseable {
     @Override
     public void close() {
         shutdown.close();
+    }
+
+    /** The sources of jobs are created at the first check, so that they cost the start nothing. */
+    private static void watchJobs(ApplicationContext context) {
+        var directory = context.getBean(ClusterNode.class).directory();
+        context.getBean(ShutdownStack.class).add("job alarms",
+                PeriodicTask.diskBound("job-alarms", JobAlarms.INTERVAL, () -> context.getBean(JobAlarms.class)
+                        .check(directory.leads() ? directory.namespaces().names() : List.of())).start());
     }
 }

@@ -86,7 +86,9 @@ public final class ServiceAlarms implements AutoCloseable {
                 raiseIfChanged.accept(subject, full
                         ? "is nearly full: " + new DataSize(volume.freeBytes())
                                 + " are left for objects. Free some space on its disk, add a volume, or let a policy"
-                                + " move more. Expired objects use space too: spillway object expired list"
+                                + " move more. Expired objects use space too: spillway object expired list."
+                                + " So do histories: spillway bucket protection shows their size; shorten keep.local"
+                                + " in the policy, or run: spillway bucket history purge"
                         : "takes no objects: " + volume.state());
             } else if (standing.containsKey(subject)) {
                 alarms.clear(subject);

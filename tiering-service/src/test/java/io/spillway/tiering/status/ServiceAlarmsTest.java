@@ -81,7 +81,7 @@ class ServiceAlarmsTest {
     void aVolumeHasAnAlarmUnlessAnOperatorWantsItSoOrItsNodeIsSilent() {
         look(List.of(well(0)), volume(20, 50, false));
         assertThat(alarms.standing()).singleElement()
-                .satisfies(alarm -> assertThat(alarm.message()).contains("nearly full: 20 B"));
+                .satisfies(alarm -> assertThat(alarm.message()).contains("nearly full: 20 B", "history purge"));
         look(List.of(well(0)), volume(500, 50, false));
         assertThat(alarms.standing()).isEmpty();
         look(List.of(well(0)), volume(500, 0, false));

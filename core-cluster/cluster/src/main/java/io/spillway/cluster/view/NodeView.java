@@ -7,7 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.account.AccountUsage;
@@ -41,7 +43,9 @@ import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.HealthDirectory;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.placement.Placement;
 import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.cluster.placement.StoragePolicy;
 import io.spillway.cluster.salvage.SalvageStatus;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.Verification;
@@ -59,6 +63,7 @@ public final class NodeView implements ClusterView {
     private final HealthDirectory directory;
     private final Repair repair;
     private final Map<Integer, Instant> stoppedSince = new ConcurrentHashMap<>();
+    private volatile Optional<Instant> writesStoppedSince = Optional.empty();
     private final Authoriser authoriser;
 
     public NodeView(VolumeOwner identity, StoragePolicies policies, Conscience conscience,
@@ -108,7 +113,7 @@ public final class NodeView implements ClusterView {
     private List<DamageReport> damages(Optional<Damage> standstill) {
         return Stream.of(
                 standstill.or(directory::standstillElsewhere).stream().map(stands -> report("the directory", stands)),
-                stoppedGroups(),
+                stoppedGroups(), stoppedWrites().stream(),
                 directory.wrongClock().stream().map(wrong -> report("the clock", wrong)),
                 directory.namespaceDamages().stream().map(damage -> report("the directory", damage)),
                 Verification.damage(directory).entrySet().stream()
@@ -134,6 +139,25 @@ public final class NodeView implements ClusterView {
                 directory.damages().entrySet().stream()
                         .map(met -> report("bucket " + nameOf(met.getKey()), met.getValue())))
                 .flatMap(reports -> reports).sorted(Comparator.comparing(DamageReport::subject)).toList();
+    }
+
+    /** A volume that an operator has locked or drains has no alarm of its own, but too many of them stop all writes. */
+    private Optional<DamageReport> stoppedWrites() {
+        Optional<String> refusal = policies.find(policies.standard(conscience.nodes()))
+                .filter(_ -> conscience.scores().stream().anyMatch(volume -> volume.score() == 0 && isSetAside(volume)))
+                .flatMap(this::refusal);
+        Instant since = writesStoppedSince.orElseGet(directory::time);
+        writesStoppedSince = refusal.map(_ -> since);
+        return refusal.map(why -> new DamageReport("writes", why, since, 1));
+    }
+
+    private Optional<String> refusal(StoragePolicy policy) {
+        try {
+            var _ = new Placement(conscience, ThreadLocalRandom.current()).place(policy, Set.of());
+            return Optional.empty();
+        } catch (ObjectStoreException e) {
+            return Optional.of("the default storage policy " + e.getMessage());
+        }
     }
 
     private Stream<DamageReport> stoppedGroups() {

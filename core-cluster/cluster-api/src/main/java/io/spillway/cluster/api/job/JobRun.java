@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
@@ -29,7 +30,7 @@ public final class JobRun<J extends StoredJob<J>> {
     String row;
     private volatile Optional<String> waitingFor = Optional.empty();
     private volatile boolean stuck;
-    private int failures;
+    private final AtomicInteger failures = new AtomicInteger();
 
     public interface Change<J> {
         J apply(J job) throws ObjectStoreException;
@@ -91,13 +92,15 @@ public final class JobRun<J extends StoredJob<J>> {
 
     /** Failed steps in a row. */
     public int failures() {
-        return failures;
+        return failures.get();
     }
 
     /** Ends a wait within a long step. The backoff starts again only if the step has {@code advanced} its checkpoint. */
     public void continues(boolean advanced) {
         waitingFor = Optional.empty();
-        failures = advanced ? 0 : failures;
+        if (advanced) {
+            failures.set(0);
+        }
     }
 
     private void run() {
@@ -129,8 +132,8 @@ public final class JobRun<J extends StoredJob<J>> {
         LOG.atWarn().setCause(internal ? e : null).log("{} {}: {}", thread.getName(), retries ? "will retry" : "failed",
                 cause);
         if (retries) {
-            waitFor(cause, ++failures >= STUCK_AFTER);
-            throttle.sleep(Backoff.STANDARD.after(failures));
+            waitFor(cause, failures.incrementAndGet() >= STUCK_AFTER);
+            throttle.sleep(Backoff.STANDARD.after(failures.get()));
         } else {
             checkpoint(job -> job.in(JobState.FAILED, Optional.of(cause)));
         }

@@ -137,6 +137,12 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         return row(id).map(row -> live(read(id, row)));
     }
 
+    /** Whether a job's steps keep failing, or it has said that it cannot go on without an operator. */
+    public final boolean isBlocked(String id) {
+        JobRun<J> run = runs.get(id);
+        return run != null && run.waitingFor().isPresent() && (run.isStuck() || run.failures() > 0);
+    }
+
     private J live(J job) {
         JobRun<J> run = runs.get(job.id());
         if (run != null && !run.throttle().isStopped() && run.state() == job.state()) {

@@ -140,6 +140,18 @@ class JobRunnerTest implements JobContract, Ticker {
     }
 
     @Test
+    void aJobIsBlockedOnlyWhileItsStepsFail() throws Exception {
+        List<Boolean> blocked = new CopyOnWriteArrayList<>();
+        runWith(() -> {
+            blocked.add(runner.isBlocked("1"));
+            if (blocked.size() == 1) {
+                throw new ConnectException("away");
+            }
+        });
+        assertThat(blocked).containsExactly(false, true, false, false);
+    }
+
+    @Test
     void anOutageOfAnHourIsShownAndRetriedWithBackoff() throws Exception {
         List<Optional<String>> shown = new CopyOnWriteArrayList<>();
         assertThat(runWith(() -> {

@@ -1,0 +1,89 @@
+package io.spillway.appliance.job;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+import io.spillway.admin.BackgroundJobAnswer;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.tier.alarm.AlarmBook;
+import jakarta.inject.Singleton;
+
+/** Raises an alarm for each job that has failed, or that stays blocked. Only the leader looks, from one thread. */
+@Singleton
+public final class JobAlarms {
+    public static final Duration INTERVAL = Duration.ofSeconds(10);
+    /** A change of leader or a restarted node blocks a job for less than this. */
+    private static final Duration GRACE = Duration.ofSeconds(20);
+    /** A failed job cannot be resumed, so its alarm ends after a weekend, or when the job is repeated. */
+    private static final Duration FAILURE_SHOWN = Duration.ofDays(3);
+    /** These kinds raise alarms that say more. */
+    private static final Set<String> WITH_OWN_ALARMS = Set.of("import", "export", "backup", "salvage", "policy");
+
+    private final List<JobSource> sources;
+    private final AlarmBook alarms;
+    private final Clock clock;
+    /** When each listed job was last seen in order, by the subject of its alarm. */
+    private final Map<String, Instant> lastInOrder = new HashMap<>();
+
+    JobAlarms(List<JobSource> sources, AlarmBook alarms, Clock clock) {
+        this.sources = sources.stream().filter(source -> !WITH_OWN_ALARMS.containsAll(source.kinds())).toList();
+        this.alarms = alarms;
+        this.clock = clock;
+    }
+
+    /** Checks the jobs of these namespaces, and clears the alarms of all other jobs. */
+    public void check(Collection<NamespaceName> namespaces) {
+        Set<String> gone = new HashSet<>(lastInOrder.keySet());
+        for (NamespaceName namespace : namespaces) {
+            for (JobSource source : sources) {
+                try {
+                    if (namespace.isDefault() || !(source instanceof UpkeepSource)) {
+                        check(namespace, source.list(namespace)).forEach(gone::remove);
+                    }
+                } catch (ObjectStoreException _) {
+                    // The directory has an alarm of its own. Until it answers, no job is known to be gone.
+                    gone.clear();
+                }
+            }
+        }
+        gone.forEach(alarms::clear);
+        lastInOrder.keySet().removeAll(gone);
+    }
+
+    /** Takes jobs newest first, and returns the subjects of all of them. */
+    private List<String> check(NamespaceName namespace, List<JobView> jobs) {
+        Instant now = clock.instant();
+        List<String> subjects = new ArrayList<>();
+        Set<String> titles = new HashSet<>();
+        for (JobView view : jobs) {
+            BackgroundJobAnswer job = view.answer(List.of());
+            String subject = "job " + job.id() + (namespace.isDefault() ? "" : ", namespace " + namespace.value());
+            String title = job.kind() + " (" + job.title() + ")";
+            boolean failed = titles.add(title) && view.state() == JobState.FAILED;
+            if (!failed && !view.isBlocked()) {
+                lastInOrder.put(subject, now);
+            }
+            Instant since = lastInOrder.computeIfAbsent(subject,
+                    _ -> failed ? Objects.requireNonNullElse(job.begun(), now) : now);
+            if (failed ? now.isBefore(since.plus(FAILURE_SHOWN)) : now.isAfter(since.plus(GRACE))) {
+                alarms.raise(subject, "%s %s: %s. See: spillway job show %s".formatted(title,
+                        failed ? "has failed" : "is blocked", job.problem(), job.id()));
+            } else {
+                alarms.clear(subject);
+            }
+            subjects.add(subject);
+        }
+        return subjects;
+    }
+}

@@ -1,0 +1,63 @@
+package io.spillway.appliance.job;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.appliance.tier.SetClock;
+import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.tier.alarm.AlarmBook;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class JobAlarmsTest implements JobSource {
+    private final SetClock clock = new SetClock(Instant.parse("2026-12-24T18:00:00Z"));
+    private final AlarmBook book = new AlarmBook(clock);
+    private final JobAlarms alarms = new JobAlarms(List.of(this), book, clock);
+    private List<JobView> jobs = List.of();
+
+    @Override
+    public List<String> kinds() {
+        return List.of("rollback");
+    }
+
+    @Override
+    public List<JobView> list(NamespaceName namespace) {
+        return jobs;
+    }
+
+    private JobView job(String id, JobState state) {
+        return new JobView(id, "rollback", "photos", state).begun(clock.instant()).problem(Optional.of("the cause"));
+    }
+
+    private List<String> alarmsAfter(Duration time, JobView... listed) {
+        clock.now = clock.now.plus(time);
+        jobs = List.of(listed);
+        alarms.check(List.of(NamespaceName.DEFAULT));
+        return book.standing().stream().map(alarm -> alarm.subject() + ": " + alarm.message()).toList();
+    }
+
+    @Test
+    void aLastingFaultRaisesAnAlarmButAnOrdinaryWaitDoesNot() {
+        JobView blocked = job("1", JobState.RUNNING).blockedIf(true);
+        JobView queued = job("2", JobState.RUNNING);
+        assertThat(alarmsAfter(Duration.ZERO, queued, blocked)).isEmpty();
+        assertThat(alarmsAfter(Duration.ofMinutes(1), queued, blocked))
+                .containsExactly("job 1: rollback (photos) is blocked: the cause. See: spillway job show 1");
+        assertThat(alarmsAfter(Duration.ZERO, queued)).isEmpty();
+    }
+
+    @Test
+    void aFailureStandsUntilTheJobIsRepeatedOrDaysHavePassed() {
+        JobView failed = job("1", JobState.FAILED);
+        assertThat(alarmsAfter(Duration.ofDays(1), failed)).singleElement().asString().contains("has failed");
+        assertThat(alarmsAfter(Duration.ZERO, job("2", JobState.RUNNING), failed)).isEmpty();
+
+        JobView again = job("2", JobState.FAILED);
+        assertThat(alarmsAfter(Duration.ZERO, again, failed)).hasSize(1);
+        assertThat(alarmsAfter(Duration.ofDays(3), again, failed)).isEmpty();
+    }
+}
