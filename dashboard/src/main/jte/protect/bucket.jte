@@ -22,12 +22,13 @@
 @endif
 @if(bucket.state().equals("deleted"))<p class="notice warn">This bucket was deleted. Browse it as of an earlier moment to restore it.</p>@endif
 @if(bucket.cause() != null)<p class="notice bad key">${bucket.state().equals("unknown") ? Words.sentence(bucket.cause()) : "Protection " + Words.timed(bucket.cause())}.</p>@endif
-@if(bucket.lost().versions() > 0)<p class="notice bad">Lost before they reached the target: ${Words.count(bucket.lost().versions(), "version")}. See <code>spillway object lost</code>.</p>@endif
+@if(bucket.lost().versions() > 0)<p class="notice bad">Damaged, so that a restore would not bring them: ${Words.count(bucket.lost().versions(), "version")}@if(bucket.evidence() != null) (<span class="key">${String.join(", ", bucket.evidence().lostKeys())}</span>)@endif. See <code>spillway object lost</code>.</p>@endif
 @if(wave != null)
 <p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.changes(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.second(wave.before())}. If nobody meant it, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
 @endif
 <div id="now" hx-get="${home}?refresh&range=${chart.range()}" hx-trigger="every 10s" hx-select="#now" hx-swap="outerHTML">
 <p>@template.protect.state(bucket = bucket) Losing this site now would lose: <strong>${Words.timed(bucket.wouldLose())}</strong>.</p>
+@if(bucket.evidence() != null)<p class="muted" id="evidence">Evidence: ${Words.timed(bucket.evidence().describe())}.</p>@endif
 <dl class="stats">
 <div><dt>Recovery point</dt>
 @if(bucket.recoveryPoint() != null)<dd>${Words.second(bucket.recoveryPoint())}</dd>@else<dd class="muted">${bucket.state().equals("unknown") ? "Unknown" : "None"}</dd>@endif

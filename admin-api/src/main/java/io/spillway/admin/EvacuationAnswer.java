@@ -18,11 +18,25 @@ import org.jspecify.annotations.Nullable;
  * @param policies in force with a rule that moves objects there
  * @param waits why some or all of it does not move now, for people; empty unless it is running
  * @param time for the bytes, after any restores; null without another target
+ * @param stranded the part of {@code objects} that is in the histories of deleted buckets, and does not move
  */
 @Serdeable
 public record EvacuationAnswer(String target, String state, @Nullable String to, long objects, long requests,
         long bytes, @Nullable Archive archive, @Nullable String cost, boolean decrypts, List<String> policies,
-        List<String> waits, LineAnswer.@Nullable TimeEstimate time) {
+        List<String> waits, LineAnswer.@Nullable TimeEstimate time, @Nullable Long stranded) {
+
+    /** The constructor of format 25. */
+    public EvacuationAnswer(String target, String state, @Nullable String to, long objects, long requests, long bytes,
+            @Nullable Archive archive, @Nullable String cost, boolean decrypts, List<String> policies,
+            List<String> waits, LineAnswer.@Nullable TimeEstimate time) {
+        this(target, state, to, objects, requests, bytes, archive, cost, decrypts, policies, waits, time, null);
+    }
+
+    /** Whether all that is left waits for an operator. */
+    public boolean needsOperator() {
+        return stranded != null && stranded > 0 && stranded == objects;
+    }
+
     /**
      * Objects of an archive class, which are restored before they move.
      *

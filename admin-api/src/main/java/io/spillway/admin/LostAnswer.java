@@ -13,13 +13,21 @@ import org.jspecify.annotations.Nullable;
 @Serdeable
 public record LostAnswer(List<Lost> objects, @Nullable String next) {
     /**
-     * An object that is still listed.
+     * A version that is still kept.
      *
      * @param cause missing, altered or archived in its target; gone, with a former node or volume; or damaged in its last copy here
      * @param target that should have its bytes
      * @param since when that was found
+     * @param history whether only the bucket's history keeps this version
      */
     @Serdeable
     public record Lost(String bucket, String key, String version, long size, String cause, @Nullable String target,
-            @Nullable Instant since) {}
+            @Nullable Instant since, @Nullable Boolean history) {
+
+        /** The constructor of format 25. */
+        public Lost(String bucket, String key, String version, long size, String cause, @Nullable String target,
+                @Nullable Instant since) {
+            this(bucket, key, version, size, cause, target, since, null);
+        }
+    }
 }

@@ -13,19 +13,54 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a bucket would lose if this site were lost now, and how far back it can be rolled.
  *
- * @param state {@code current}: nothing; {@code trailing}: the writes since the recovery point; {@code behind}: the same, with an alarm;
+ * @param state {@code current}: nothing; {@code trailing}: the writes since the recovery point; {@code behind}: the same, with a {@code cause}, or the recovery point is withdrawn;
  *        {@code copying}: there is no recovery point yet; {@code unprotected}: no target protects it; {@code replica};
  *        {@code view}, in a read-only restore; {@code deleted}; or {@code unknown}, if the bucket cannot be read
  * @param recoveryPoint every write that was acknowledged before it can be restored, unless it is held or lost
  * @param cause why it is behind
  * @param waiting versions that have yet to reach the target
  * @param held versions that a hold keeps on the premises
- * @param lost versions whose bytes were lost before they reached the target
+ * @param lost versions that a restore would not bring: they were lost before they reached the target, or there
+ * @param evidence on which the recovery point rests; absent unless this site protects the bucket to a target
  */
 @Serdeable
 public record ProtectionAnswer(String bucket, String state, @Nullable String target, @Nullable Instant recoveryPoint,
         @Nullable String cause, Amount waiting, Amount held, Amount lost, @Nullable History history,
-        @Nullable Wave wave) {
+        @Nullable Wave wave, @Nullable Evidence evidence) {
+
+    /** The constructor of format 25. */
+    public ProtectionAnswer(String bucket, String state, @Nullable String target, @Nullable Instant recoveryPoint,
+            @Nullable String cause, Amount waiting, Amount held, Amount lost, @Nullable History history,
+            @Nullable Wave wave) {
+        this(bucket, state, target, recoveryPoint, cause, waiting, held, lost, history, wave, null);
+    }
+
+    /**
+     * What the targets have shown, and when.
+     *
+     * @param backup when the backup was made that a restore would use
+     * @param verified when the target last showed that backup
+     * @param packsListed when all packs were last compared with a listing; later ones were verified by their upload
+     * @param targets all that a restore would read
+     * @param lostKeys the first lost versions, each as {@code BUCKET/KEY}
+     * @param withdrawn whether the evidence has failed, so that there is no recovery point
+     */
+    @Serdeable
+    public record Evidence(@Nullable Instant backup, @Nullable Instant verified, @Nullable Instant packsListed,
+            List<String> targets, List<String> lostKeys, boolean withdrawn) {
+
+        public String describe() {
+            return backup == null || verified == null
+                    ? "no backup yet"
+                    : "backup of %s, last verified %s; packs in %s %s".formatted(second(backup), second(verified),
+                            String.join(" and ", targets),
+                            packsListed == null ? "verified by their upload" : "last listed " + second(packsListed));
+        }
+
+        private static Instant second(Instant time) {
+            return time.truncatedTo(ChronoUnit.SECONDS);
+        }
+    }
 
     @Serdeable
     public record Amount(long versions, long bytes) {}
@@ -64,7 +99,12 @@ public record ProtectionAnswer(String bucket, String state, @Nullable String tar
 
     /** The answer to the question, in a few words. */
     public String wouldLose() {
-        String besides = held.versions == 0 ? "" : Plural.count(held.versions, "held object");
+        if (evidence != null && evidence.withdrawn) {
+            return "possibly everything";
+        }
+        String besides = Stream.of(held.versions == 0 ? "" : Plural.count(held.versions, "held object"),
+                lost.versions == 0 ? "" : Plural.count(lost.versions, "damaged version"))
+                .filter(part -> !part.isEmpty()).collect(Collectors.joining(" and "));
         String writes = switch (state) {
             case "current" -> besides.isEmpty() ? "nothing" : "";
             case "trailing", "behind" -> recoveryPoint == null

@@ -81,7 +81,8 @@ public class EvacuationController {
                 Optional.ofNullable(to).map(RequestNamespace::qualify).or(() -> look.evacuation().map(Evacuation::to))
                         .map(other -> lines.upload(other, look.left().bytes())
                                 .orSlower(lines.download(look.target(), look.left().bytes())))
-                        .map(LineAnswers::of).orElse(null));
+                        .map(LineAnswers::of).orElse(null),
+                look.stranded());
     }
 
     private static EvacuationAnswer.Archive answer(Evacuations.Archived archived) {

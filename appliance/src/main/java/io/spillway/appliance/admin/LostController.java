@@ -1,11 +1,10 @@
 package io.spillway.appliance.admin;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Controller;
@@ -18,105 +17,51 @@ import io.spillway.admin.LostAnswer;
 import io.spillway.admin.LostAnswer.Lost;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
-import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.transition.RemoteObjects.Version;
-import io.spillway.cluster.upkeep.LostVersions;
-import io.spillway.membership.ClusterMembership;
-import io.spillway.tier.audit.Auditor;
-import io.spillway.tier.audit.Auditor.Place;
 import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tiering.status.TierStatistics;
+import io.spillway.tier.evidence.KeptVersions;
+import io.spillway.tier.evidence.LostVersions;
 import org.jspecify.annotations.Nullable;
 
 /** Objects that are listed and cannot be read any more, whatever has become of their bytes. */
 @Controller("/v1/lost-objects")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class LostController {
-    /** No bucket is called so: what follows is a line of the list that a restore wrote. */
-    private static final String LINE = "#";
-    /** Nor so: what follows is a place among the chunk files. */
-    private static final String LOCAL = "@";
+    private static final Pattern CURSOR = Pattern.compile("([^/]+)/([0-9a-f]{64})/(k.*|v(?:[0-9a-f]{32})?)",
+            Pattern.DOTALL);
 
-    private final TieringEngine engine;
-    private final TierStatistics census;
-    private final Optional<ClusterMembership> nodes;
+    private final LostVersions versions;
 
-    LostController(TieringEngine engine, TierStatistics census, Optional<ClusterMembership> nodes) {
-        this.engine = engine;
-        this.census = census;
-        this.nodes = nodes;
+    LostController(TieringEngine engine) {
+        this.versions = new LostVersions(engine.readability());
     }
 
-    /** The next ones, from where the page before says; first those that targets have lost. */
+    /** The next lost versions by bucket, from where the page before says. */
     @Get
     @Needs(Role.VIEWER)
     LostAnswer lost(@Nullable @QueryValue String from) throws ObjectStoreException {
-        if (from != null && from.startsWith(LINE)) {
-            return withFormerNode(from);
-        }
-        if (from != null && from.startsWith(LOCAL)) {
-            return withoutCopy(from.substring(LOCAL.length()));
-        }
-        Auditor.Lost page = engine.auditor().lost(Optional.ofNullable(from).map(LostController::place));
-        return new LostAnswer(page.container().stream()
-                .flatMap(bucket -> page.objects().stream().map(object -> lost(bucket, object))).toList(),
-                page.next().map(LostController::written).orElse(LINE + 0));
-    }
-
-    private static Place place(String from) {
-        String[] parts = from.split("/", 2);
-        return new Place(Parameter.read(ContainerName::new, parts[0]),
-                parts.length == 1 ? Optional.empty() : Optional.of(Parameter.read(ObjectKey::new, parts[1])));
-    }
-
-    private static String written(Place place) {
-        return place.container() + place.after().map(key -> "/" + key.value()).orElse("");
-    }
-
-    private static Lost lost(ContainerName bucket, Version object) {
-        return new Lost(bucket.value(), object.key().value(), object.version().value(), object.size(),
-                object.doubt().cause().name().toLowerCase(Locale.ROOT), object.target(), object.doubt().since());
-    }
-
-    private LostAnswer withoutCopy(String from) throws ObjectStoreException {
-        if (nodes.isEmpty() || !from.matches("([0-9a-f]+/[0-9a-f]*/-?[0-9]{1,10})?")) {
-            throw noPlace(LOCAL + from);
-        }
-        ClusterNode own = nodes.get().cluster();
-        LostVersions.Page page = new LostVersions(own.directory(), own.conscience())
-                .page(from.isEmpty() ? Optional.empty() : Optional.of(Parameter.read(text -> {
-                    String[] words = text.split("/", 3);
-                    return new LostVersions.Place(new ContainerRef(words[0]), words[1], Integer.parseInt(words[2]));
-                }, from)));
-        return new LostAnswer(
-                page.versions().stream().map(lost -> new Lost(lost.bucket().value(), lost.key().value(),
-                        lost.version().value(), lost.size(), lost.isDamaged() ? "damaged" : "gone", null, null))
-                        .toList(),
-                page.next().map(at -> LOCAL + at.container().value() + "/" + at.owner() + "/" + at.index())
+        LostVersions.Page page = versions.page(Optional.ofNullable(from).map(LostController::cursor));
+        return new LostAnswer(page.versions().stream().map(LostController::answer).toList(),
+                page.next().map(next -> next.name().value() + "/" + next.bucket() + "/" + next.at().cursor())
                         .orElse(null));
     }
 
-    private static HttpStatusException noPlace(String from) {
-        return new HttpStatusException(HttpStatus.BAD_REQUEST,
-                "\"" + from + "\" is not a valid cursor; use the field next of the previous page");
+    private static LostVersions.Cursor cursor(String from) {
+        Matcher parts = CURSOR.matcher(from);
+        if (!parts.matches() || parts.group(3).getBytes(StandardCharsets.UTF_8).length > ObjectKey.MAX_BYTES + 1) {
+            throw new HttpStatusException(HttpStatus.BAD_REQUEST,
+                    "\"" + from + "\" is not a valid cursor; use the field next of the previous page");
+        }
+        return new LostVersions.Cursor(Parameter.read(ContainerName::new, parts.group(1)),
+                new ContainerRef(parts.group(2)), new KeptVersions(parts.group(3)));
     }
 
-    private LostAnswer withFormerNode(String from) throws ObjectStoreException {
-        List<Lost> objects = new ArrayList<>();
-        try {
-            Optional<Long> next = census.lost(Long.parseLong(from.substring(LINE.length())),
-                    object -> objects.add(new Lost(object.container().value(), object.key().value(),
-                            object.version().value(), object.size(), "gone", null, null)));
-            return new LostAnswer(objects, next.map(line -> LINE + line).orElse(nodes.isPresent() ? LOCAL : null));
-        } catch (NumberFormatException _) {
-            throw noPlace(from);
-        } catch (IOException e) {
-            throw new ObjectStoreException.Unavailable("the list of lost objects cannot be read: " + e.getMessage(),
-                    Duration.ofMinutes(1), e);
-        }
+    private static Lost answer(LostVersions.Lost lost) {
+        return new Lost(lost.bucket().value(), lost.version().key().value(), lost.version().version().value(),
+                lost.version().length(), lost.loss().kind().name().toLowerCase(Locale.ROOT),
+                lost.loss().target().orElse(null), lost.loss().since().orElse(null), lost.history());
     }
 }

@@ -47,11 +47,11 @@ public class RecallController {
         ObjectKey key = Parameter.read(ObjectKey::new, wanted.key());
         Optional<Instant> stays = Parameter.stay(wanted.stays());
         var speed = RecallJobController.speed(wanted.speed());
-        Optional<String> failure = recalls.failure(bucket, key);
-        Answer answer = recalls.recall(bucket, key, stays, UUID.randomUUID().toString(), speed);
+        Recalls.Whole whole = recalls.recallWhole(bucket, key, stays, UUID.randomUUID().toString(), speed);
+        Answer answer = whole.answer();
         return new RecallAnswer(count(answer == Answer.LOCAL), count(answer == Answer.PLANNED),
                 count(answer == Answer.BUSY), count(answer == Answer.LOST), null,
-                failure.filter(_ -> answer == Answer.PLANNED).orElse(null));
+                whole.failure().filter(_ -> answer == Answer.PLANNED).orElse(null));
     }
 
     private RecallAnswer page(ContainerName bucket, String prefix, Wanted wanted) throws ObjectStoreException {
@@ -63,7 +63,8 @@ public class RecallController {
         List<Answer> answers = new ArrayList<>();
         for (ObjectKey key : keys) {
             try {
-                answers.add(recalls.recall(bucket, key, stays, request, RecallJobController.speed(wanted.speed())));
+                answers.add(recalls.recallWhole(bucket, key, stays, request, RecallJobController.speed(wanted.speed()))
+                        .answer());
             } catch (ObjectStoreException.NoSuchKey _) {
                 // Deleted since it was listed.
             }

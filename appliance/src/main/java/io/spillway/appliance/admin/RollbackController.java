@@ -120,7 +120,7 @@ class RollbackController {
                 what.deleted(),
                 byVersions, job.state().label(), job.problem().orElse(null), job.started().orElse(null),
                 keys(job.planned()),
-                keys(job.done()), cost.orElse(null));
+                keys(job.done()), cost.orElse(null), job.reasons());
     }
 
     private Optional<String> copyCost(Rollback job) throws ObjectStoreException {

@@ -196,7 +196,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         .map(container -> new RestoreAnswer.Bucket(container.name().value(),
                                 container.account().value(), container.objects(), container.bytes(), container.target(),
                                 container.asOf(),
-                                container.protection().flatMap(Rebuilt.Protected::recoveryPoint).orElse(null)))
+                                container.protection().flatMap(Rebuilt.Protected::recoveryPoint)
+                                        .filter(_ -> RestoreProblems.withdrawal(restored, container).isEmpty())
+                                        .orElse(null)))
                         .toList(),
                 rebuilt.totals().objects(), rebuilt.totals().bytes(), rebuilt.totals().lost(),
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,

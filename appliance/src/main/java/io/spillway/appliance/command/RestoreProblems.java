@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -111,11 +112,24 @@ final class RestoreProblems {
                 .map(Finding.Inherited.class::cast);
     }
 
-    private static String protection(Rebuilt.Container bucket, Rebuilt.Protected how) {
+    /** Why the recovery point in a bucket's backup does not hold. */
+    static Optional<String> withdrawal(NodeRestore.Restored restored, Rebuilt.Container bucket) {
+        return restored.doubtful().entrySet().stream()
+                .filter(target -> target.getValue().contains(bucket.name().value())).findFirst()
+                .map(target -> "some of its packs are missing or damaged in target " + target.getKey())
+                .or(() -> Optional.ofNullable(restored.unread().get(bucket.ref()))
+                        .map(target -> "some of its objects are only in target " + target + ", which was not read"));
+    }
+
+    private static String protection(NodeRestore.Restored restored, Rebuilt.Container bucket, Rebuilt.Protected how) {
+        Rebuilt rebuilt = restored.report().rebuilt();
+        // Another bucket's loss may be the segments of this one's large objects.
+        boolean losses = rebuilt.totals().lost() > 0 || !restored.doubtful().isEmpty() || !restored.unread().isEmpty()
+                || rebuilt.findings().stream().anyMatch(Finding.WithoutFile.class::isInstance);
         return "bucket " + bucket.name()
-                + how.recoveryPoint()
+                + withdrawal(restored, bucket).map(" is incomplete: "::concat).or(() -> how.recoveryPoint()
                         .map(point -> " has every write before " + point.truncatedTo(ChronoUnit.SECONDS)
-                                + ", except held ones")
+                                + ", except held ones" + (losses ? " and any that need what is not restored" : "")))
                         .orElse(" had no recovery point, because its first copy had not ended")
                 + (how.fellBack() == 0
                         ? ""
@@ -138,7 +152,8 @@ final class RestoreProblems {
                 .ifPresent(target -> notes.add("the newest settings come from the unencrypted target " + target
                         + " and are not authenticated; if others can write there, review accounts, targets and policies"));
         report.rebuilt().containers()
-                .forEach(bucket -> bucket.protection().map(how -> protection(bucket, how)).ifPresent(notes::add));
+                .forEach(bucket -> bucket.protection().map(how -> protection(restored, bucket, how))
+                        .ifPresent(notes::add));
         restored.unchecked().forEach((target, why) -> notes.add("target " + target
                 + " was not checked for missing packs (" + why + "); run: spillway target audit " + target));
         restored.view().ifPresent(view -> notes.add(view.notice()));

@@ -3,9 +3,11 @@ package io.spillway.appliance.metrics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.DoubleStream;
@@ -33,7 +35,15 @@ final class ProtectionMetrics {
         labelled.forEach((tags, buckets) -> buckets.stream().flatMapToDouble(bucket -> age(bucket, now)).max()
                 .ifPresent(age -> ages.put(tags, age)));
         gauges.set("protection.recovery.point.age.seconds",
-                "Age of a bucket's recovery point; +Inf if it has none yet, or cannot be read. On the leader.", ages);
+                "Age of a bucket's recovery point; +Inf if it has none, or it is withdrawn. On the leader.", ages);
+        Map<Tags, Number> evidence = new HashMap<>();
+        labelled.forEach((tags, buckets) -> buckets.stream()
+                .flatMap(bucket -> Optional.ofNullable(bucket.evidence()).map(ProtectionAnswer.Evidence::verified)
+                        .stream())
+                .min(Comparator.naturalOrder())
+                .ifPresent(oldest -> evidence.put(tags, Math.max(0, Duration.between(oldest, now).toSeconds()))));
+        gauges.set("protection.evidence.age.seconds",
+                "Time since the protecting target last showed a bucket's backup. On the leader.", evidence);
         BiConsumer<List<String>, ToLongFunction<ProtectionAnswer>> sum = (words, figure) -> {
             Map<Tags, Number> values = new HashMap<>();
             labelled.forEach((tags, buckets) -> values.put(tags, buckets.stream().mapToLong(figure).sum()));
@@ -47,6 +57,8 @@ final class ProtectionMetrics {
                 bucket -> bucket.held().versions());
         sum.accept(List.of("held.bytes", "Bytes that a hold keeps from the protecting target."),
                 bucket -> bucket.held().bytes());
+        sum.accept(List.of("lost.versions", "Damaged versions that a restore would not bring."),
+                bucket -> bucket.lost().versions());
         sum.accept(List.of("history.bytes", "Overwritten and deleted bytes that a bucket's history keeps."),
                 bucket -> bucket.history() == null ? 0 : bucket.history().kept().bytes());
     }

@@ -97,11 +97,12 @@ public final class NodeRestore {
      * @param lostList the file that names every object whose bytes are gone; empty if there is none
     * @param doubtful by target, the buckets of which it lacks a pack, or its last audit could not read one
      * @param unchecked by target, why it is not known whether it has all packs
+     * @param unread by bucket, a target that holds some of its packs and could not be read
     */
     public record Restored(NodeIdentity identity, String from, RestoreReport report,
             List<Rebuilt.Target> missingTargets,
             Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful,
-            Map<String, String> unchecked, boolean paired,
+            Map<String, String> unchecked, Map<ContainerRef, String> unread, boolean paired,
             Optional<ReadOnlyView> view) {
         public Restored {
             missingTargets = List.copyOf(missingTargets);
@@ -259,7 +260,7 @@ public final class NodeRestore {
                 view.get().write(data);
             }
             return new Restored(identity, from.target().name(), report, known.missing(), lost.file(),
-                    from.hasNewEndpoint(), known.doubtful(), known.unchecked(), known.paired(), view);
+                    from.hasNewEndpoint(), known.doubtful(), known.unchecked(), known.unread(), known.paired(), view);
         }
     }
 
@@ -284,7 +285,7 @@ public final class NodeRestore {
     }
 
     private record Registered(List<Rebuilt.Target> missing, Map<String, List<String>> doubtful,
-            Map<String, String> unchecked, boolean paired) {}
+            Map<String, String> unchecked, Map<ContainerRef, String> unread, boolean paired) {}
 
     /** Records the target with the epoch of its new claim, and returns what the restored node knows of its targets. */
     private Registered register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets,
@@ -310,7 +311,7 @@ public final class NodeRestore {
             Map<String, List<String>> doubtful = doubtful(engine, records, packs, report.rebuilt().containers());
             return new Registered(each(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList(), doubtful,
-                    packs.unchecked(),
+                    packs.unchecked(), packs.unread(),
                     engine.site(NamespaceName.of(name)).isPresent());
         } catch (IllegalStateException | IllegalArgumentException e) {
             throw new StartException("the restored directory cannot be used: " + e.getMessage()

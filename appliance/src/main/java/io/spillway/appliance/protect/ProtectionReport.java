@@ -3,6 +3,7 @@ package io.spillway.appliance.protect;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,17 +19,19 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.evidence.Claims;
 import io.spillway.tier.protect.ProtectionAlarms;
 import io.spillway.tier.protect.Wave;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.recall.Recalls;
 import jakarta.inject.Singleton;
 
-/** Tells for each bucket what the loss of this site would cost, for the routes, the status and the metrics. It calls no target. */
+/** Tells for each bucket what the loss of this site would cost, for the routes, the status and the metrics.  */
 @Singleton
 public final class ProtectionReport {
     private static final ProtectionAnswer.Amount NONE = new ProtectionAnswer.Amount(0, 0);
@@ -117,31 +120,46 @@ public final class ProtectionReport {
             Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
             History.State state = history.state(bucket.ref());
             History.Totals totals = history.totals(bucket.ref());
-            Optional<Instant> point = state.progress().recoveryPoint().filter(_ -> !deleted);
-            String cause = alarms.get(ProtectionAlarms.behind(bucket.name()));
-            return new ProtectionAnswer(bucket.name().local(), deleted ? "deleted" : state(state, cause != null),
+            Optional<Claims.Claim> claim = deleted || view || !state.writing() || state.target().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(engine.claims().of(bucket));
+            Optional<Instant> point = claim.map(Claims.Claim::recoveryPoint)
+                    .orElse(state.progress().recoveryPoint().filter(_ -> !deleted));
+            String cause = claim.flatMap(Claims.Claim::withdrawn).map("is not confirmed: "::concat)
+                    .orElse(alarms.get(ProtectionAlarms.behind(bucket.name())));
+            return new ProtectionAnswer(bucket.name().local(), deleted ? "deleted" : state(state, point, cause != null),
                     state.target().map(NamespaceName::local).orElse(null),
                     point.map(time -> time.isAfter(now) ? now : time).orElse(null), cause, amount(totals.waiting()),
-                    amount(totals.held()), amount(totals.lost()),
+                    amount(claim.map(Claims.Claim::held).orElse(totals.held())),
+                    amount(claim.map(Claims.Claim::lost).orElse(totals.lost())),
                     state.since().isEmpty() && totals.kept().versions() == 0 ? null : history(state, totals),
                     Wave.find(history, bucket.ref(), state, now)
                             .map(wave -> new ProtectionAnswer.Wave(wave.before(), wave.by(),
                                     wave.overwrites(), wave.deletes()))
-                            .orElse(null));
+                            .orElse(null),
+                    claim.map(this::evidence).orElse(null));
         } catch (ObjectStoreException e) {
             return new ProtectionAnswer(bucket.name().local(), "unknown", null, null, e.getMessage(), NONE, NONE, NONE,
                     null, null);
         }
     }
 
-    private String state(History.State state, boolean hasAlarm) {
+    private ProtectionAnswer.Evidence evidence(Claims.Claim claim) {
+        List<String> targets = claim.targets().stream().flatMap(place -> TargetRecords.members(place).stream())
+                .distinct().sorted().toList();
+        List<Instant> listings = targets.stream().flatMap(name -> engine.auditor().compared(name).stream()).toList();
+        return new ProtectionAnswer.Evidence(claim.backup().orElse(null), claim.verified().orElse(null),
+                listings.isEmpty() || listings.size() < targets.size() ? null : Collections.min(listings),
+                targets.stream().map(NamespaceName::local).toList(), claim.lostKeys(), claim.withdrawn().isPresent());
+    }
+
+    private String state(History.State state, Optional<Instant> point, boolean hasAlarm) {
         if (view) {
             return "view";
         }
         if (!state.writing() || state.target().isEmpty()) {
             return state.writing() ? "unprotected" : "replica";
         }
-        Optional<Instant> point = state.progress().recoveryPoint();
         return point.equals(Optional.of(Instant.MAX))
                 ? "current"
                 : hasAlarm ? "behind" : point.isEmpty() ? "copying" : "trailing";

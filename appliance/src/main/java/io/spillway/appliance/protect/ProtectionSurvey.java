@@ -81,7 +81,7 @@ public final class ProtectionSurvey {
                     .sorted(Comparator.comparing(ProtectionReport.Row::answer, Comparator
                             .<ProtectionAnswer>comparingInt(one -> WORST_FIRST.indexOf(one.state()))
                             .thenComparingInt(one -> one.wave() == null ? 1 : 0)
-                            .thenComparingLong(one -> -one.held().versions())))
+                            .thenComparingLong(one -> -one.held().versions() - one.lost().versions())))
                     .toList()));
         } catch (ObjectStoreException _) {
             last = Optional.empty();

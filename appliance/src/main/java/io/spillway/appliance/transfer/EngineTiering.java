@@ -4,7 +4,6 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 import io.spillway.cluster.api.name.AccountName;
@@ -12,7 +11,6 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.ContainerEntries;
-import io.spillway.cluster.upkeep.LostVersions;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
@@ -23,7 +21,7 @@ import io.spillway.transfer.bucket.Tiering;
 
 /** The policies and the tiering engine, as imports use them. */
 public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, TieringEngine engine,
-        ContainerEntries containers, LostVersions lost, Supplier<Capacity> disks, Clock clock) implements Tiering {
+        ContainerEntries containers, Supplier<Capacity> disks, Clock clock) implements Tiering {
     @Override
     public List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException {
         List<PolicyVersion> governing = new ArrayList<>();
@@ -72,7 +70,8 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
 
     @Override
     public Losses losses() throws ObjectStoreException {
-        Set<String> damaged = lost.damaged();
-        return object -> lost.isLost(object, damaged);
+        return object -> engine.readability().isLost(find(object.ref().container())
+                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(object.ref().container())),
+                object.ref().key(), object.version());
     }
 }

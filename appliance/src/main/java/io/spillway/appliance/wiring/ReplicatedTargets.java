@@ -3,6 +3,7 @@ package io.spillway.appliance.wiring;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -10,11 +11,14 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.keys.AccountKeys;
 import io.spillway.replication.site.LocalTargets;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tiering.target.TargetRequest;
 
 /** What the other site of a pair has to do with the targets here. */
@@ -83,5 +87,10 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
     @Override
     public String toString() {
         return "targets " + fingerprints().keySet();
+    }
+
+    @Override
+    public Optional<String> findUnreadable(Candidates.ContainerEntry bucket) throws ObjectStoreException {
+        return new LostVersions(engine.readability()).firstProblem(bucket);
     }
 }

@@ -16,6 +16,7 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
+import io.spillway.gateway.swift.manifest.ManifestSegments;
 import io.spillway.keys.AccountKeys;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.tier.alarm.AlarmBook;
@@ -82,12 +83,16 @@ final class TieringFactory {
 
     @Singleton
     TieringEngine engine(OpenTargets targets, PolicyRegistry policies, MeteredTransitions transitions,
-            LocalCapacity capacity, SiteCopies copies, BackReferences above, ClusterMembership membership)
+            LocalCapacity capacity, SiteCopies copies, BackReferences above, ClusterMembership membership,
+            AccountKeys keys)
             throws IOException {
         var ports = new TieringPorts(
                 rows(directory, transitions),
                 new TieringPorts.Store(cluster.reader(above.backgroundReads()), cluster.localChunks(),
-                        new LocalPool(capacity::raw, ClusterNode.COLLECT_EVERY, capacity::overhead), cluster::isInUse),
+                        new LocalPool(capacity::raw, ClusterNode.COLLECT_EVERY, capacity::overhead), cluster::isInUse,
+                        new ManifestSegments(cluster.store(), SwiftFactory.names(cluster),
+                                name -> directory.findContainer(name).map(bucket -> bucket.ref())),
+                        keys::destroyed),
                 targets, policies, copies,
                 new TieringPorts.Node(identity.cluster(),
                         new LeaderTerm(directory, identity.node(), membership.peers()),
@@ -128,7 +133,7 @@ final class TieringFactory {
     @Singleton
     RollbackJobs rollbacks(TieringEngine engine) {
         return shutdown.add("rollbacks",
-                new RollbackJobs(directory.history(), directory.candidates(), cluster.localChunks(),
+                new RollbackJobs(directory.history(), directory.candidates(), engine.readability(),
                         cluster.rewrites()::copyOnTop, engine.protector().copies(), directory.levels(),
                         new JobRunner.Host(directory.texts(), engine::isOurTurn, clock), random));
     }

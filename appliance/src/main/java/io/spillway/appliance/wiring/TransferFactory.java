@@ -15,7 +15,6 @@ import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.registry.TargetRecords;
-import io.spillway.cluster.upkeep.LostVersions;
 import io.spillway.policy.fact.PoolUse;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
@@ -52,7 +51,7 @@ final class TransferFactory {
     @Singleton
     Tiering tiering(PolicyRegistry policies, PolicyScheduler scheduler, TieringEngine engine, LocalCapacity capacity) {
         return new EngineTiering(policies, scheduler, engine, cluster.directory(),
-                new LostVersions(cluster.directory(), cluster.conscience()), () -> {
+                () -> {
                     PoolUse usable = capacity.usable();
                     return new Tiering.Capacity(usable.total(), usable.free());
                 }, clock);

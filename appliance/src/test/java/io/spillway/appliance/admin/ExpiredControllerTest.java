@@ -54,9 +54,8 @@ class ExpiredControllerTest {
             var controller = new ExpiredController(tier.engine(), tier.recalls(), tier.policies(), tier.runs(),
                     tier.census(), tier.history(), Clock.systemUTC());
 
-            assertThat(tier.census().lost(0, object -> {
-                assertThat(versions).as("%s has expired, and is told of there", object).isTrue();
-            })).isEmpty();
+            assertThat(new LostController(tier.engine()).lost(null).objects())
+                    .as("an expired object is named by the list of those").hasSize(versions ? 1 : 0);
             BroughtBack back = controller.restore("raw-1", new ExpiredController.Wanted(null, null, null, null, null));
 
             assertThat(back).isEqualTo(new BroughtBack(1, 0, List.of(), List.of("lost"), null));

@@ -41,7 +41,8 @@ public final class LostCommand extends ClientCommand {
 
     /** One damaged byte is enough for a pack, whose other objects can be read. */
     private static String text(Lost lost) {
-        return "%s/%s (%s): %s%n".formatted(lost.bucket(), PrintableWriter.line(lost.key()), new DataSize(lost.size()),
+        return "%s/%s (%s): %s%n".formatted(lost.bucket(), PrintableWriter.line(lost.key()),
+                new DataSize(lost.size()) + (Boolean.TRUE.equals(lost.history()) ? ", in the history" : ""),
                 lost.target() == null || lost.since() == null
                         ? lost.cause().equals("damaged")
                                 ? "its last copy here is damaged"

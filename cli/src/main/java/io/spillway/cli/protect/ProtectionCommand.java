@@ -1,6 +1,7 @@
 package io.spillway.cli.protect;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -14,6 +15,7 @@ import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
+import io.spillway.cluster.api.text.PrintableWriter;
 import io.spillway.policy.DurationText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,22 +46,31 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
     }
 
     public static String table(List<ProtectionAnswer> buckets) {
-        TextTable table = new TextTable("BUCKET", "STATE", "HISTORY", "LOSING THIS SITE LOSES");
+        TextTable table = new TextTable("BUCKET", "STATE", "HISTORY", "VERIFIED", "LOSING THIS SITE LOSES");
         for (ProtectionAnswer bucket : buckets) {
             table.add(bucket.bucket(), bucket.state(),
                     bucket.history() == null ? "-" : new DataSize(bucket.history().kept().bytes()).toString(),
-                    bucket.wouldLose());
+                    age(bucket), bucket.wouldLose());
         }
         return table.toString();
     }
 
+    private static String age(ProtectionAnswer bucket) {
+        return Optional.ofNullable(bucket.evidence()).map(ProtectionAnswer.Evidence::verified)
+                .map(time -> Math.max(0, Duration.between(time, Instant.now()).toMinutes()) + "m ago").orElse("-");
+    }
+
     static String details(ProtectionAnswer bucket) {
+        ProtectionAnswer.Evidence evidence = bucket.evidence();
         StringBuilder text = new StringBuilder(row("bucket", bucket.bucket() + ", " + bucket.state()));
         text.append(row("would lose", bucket.wouldLose()));
         if (bucket.target() != null) {
             text.append(row("target", bucket.target()))
                     .append(row("recovery point",
-                            bucket.recoveryPoint() == null ? "none yet" : bucket.recoveryPoint().toString()))
+                            bucket.recoveryPoint() == null
+                                    ? (evidence != null && evidence.withdrawn() ? "withdrawn" : "none yet")
+                                    : bucket.recoveryPoint().toString()))
+                    .append(evidence == null ? "" : row("evidence", evidence.describe()))
                     .append(row("waiting", amount(bucket.waiting())));
         }
         text.append(bucket.cause() == null ? "" : row("cause", bucket.cause()))
@@ -68,7 +79,12 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
                         : row("held", amount(bucket.held()) + ", kept on the premises by a hold"))
                 .append(bucket.lost().versions() == 0
                         ? ""
-                        : row("lost", amount(bucket.lost()) + ", in the history or named by: spillway object lost"));
+                        : row("lost",
+                                amount(bucket.lost())
+                                        + (evidence == null
+                                                ? ""
+                                                : ": " + PrintableWriter.line(String.join(", ", evidence.lostKeys())))
+                                        + "; see: spillway object lost"));
         ProtectionAnswer.History history = bucket.history();
         if (history == null) {
             return text + row("history", "none");

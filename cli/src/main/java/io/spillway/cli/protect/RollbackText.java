@@ -1,6 +1,8 @@
 package io.spillway.cli.protect;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 import io.spillway.admin.RollbackAnswer;
 import io.spillway.admin.RollbackAnswer.Keys;
@@ -20,7 +22,7 @@ final class RollbackText {
             text.append("The bucket was deleted. It comes back with its settings.\n");
         }
         Keys keys = job.planned();
-        text.append(keys.changes() + keys.gone() == 0 ? unchanged(job) : lines(keys));
+        text.append(keys.changes() + keys.gone() == 0 ? unchanged(job) : lines(keys) + reasons(job));
         if (keys.copied() > 0) {
             text.append(Paragraph.of("Locked versions stay. The copies on top of them take "
                     + new DataSize(keys.copiedBytes())
@@ -51,6 +53,7 @@ final class RollbackText {
         return (job.state().equals("done") ? "Rolled back " : "So far rolled back ")
                 + Plural.count(job.done().changes(), "key") + ".\n"
                 + line(job.done(), job.done().gone(), "gone", "not changed: the earlier content no longer exists")
+                + reasons(job)
                 + line(job.done(), job.done().skipped(), "skipped", "not changed: written again since the plan")
                 + (job.undo() == null || job.done().changes() == 0
                         ? ""
@@ -59,6 +62,11 @@ final class RollbackText {
                                         ? ""
                                         : (job.exact() ? " --key " : " --prefix ") + Shell.quote(job.prefix()))
                                 + "\n");
+    }
+
+    private static String reasons(RollbackAnswer job) {
+        return Objects.requireNonNullElse(job.reasons(), List.<String>of()).stream()
+                .map(reason -> "    Cause:  " + PrintableWriter.line(reason) + "\n").collect(Collectors.joining());
     }
 
     private static String scope(RollbackAnswer job) {

@@ -228,7 +228,7 @@ public final class TargetCommand extends ConsoleCommand {
             ActivityWatch watch = new ActivityWatch(client,
                     one -> one.kind().equals("evacuation") && one.name().equals(emptied));
             EvacuationAnswer end = waiting.wanted()
-                    ? Waiting.until(then -> !then.state().equals("running"), waiting.end(), now,
+                    ? Waiting.until(then -> !then.state().equals("running") || then.needsOperator(), waiting.end(), now,
                             () -> client.call(TargetCalls.evacuation(name)),
                             then -> "%,d objects are left, %s%s".formatted(then.objects(), new DataSize(then.bytes()),
                                     then.waits().isEmpty() ? "" : "; it waits: " + then.waits().getFirst()),

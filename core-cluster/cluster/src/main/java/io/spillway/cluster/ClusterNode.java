@@ -231,7 +231,8 @@ public final class ClusterNode implements AutoCloseable {
                 new Balancer(directory, conscience, storage.policies(), self, around.clock(), around.random()),
                 new EncryptionJob(directory, encryption, rewrites, self, around.clock()),
                 around.encryption().existing());
-        localChunks = new RecalledChunks(local);
+        localChunks = new RecalledChunks(local, () -> Verification.damagedOwners(directory),
+                () -> restoreLosses().hasList());
         arriving = closing.opened(new ArrivingChunks(local, directory.stream()));
         groupBalancer = new GroupBalancer(directory, () -> Marks.conditions(conscience), services.replaceAfter());
         configuration.member().ifPresent(this::look);

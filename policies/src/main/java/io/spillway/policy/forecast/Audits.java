@@ -21,6 +21,13 @@ record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs p
         agenda.every(settings.auditEvery(), this::audit);
     }
 
+    /** A protecting target is checked hourly: its owner, and listings of open uploads, backups, settings and keys. */
+    void startBackupChecks(int backups) {
+        Traffic daily = Traffic.asking(4 + Math.floorDiv(backups, PAGE), 1).times((double) DAY.toHours());
+        log.add(target.name(), Purpose.AUDITS, agenda.now(), daily);
+        agenda.every(DAY, _ -> log.add(target.name(), Purpose.AUDITS, agenda.now(), daily));
+    }
+
     private void day() {
         double pages = pages();
         double listings = Math.min(listingsADay(pages), settings.auditRequests() / days() / (LISTING + pages));

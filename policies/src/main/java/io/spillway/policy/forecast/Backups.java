@@ -99,6 +99,11 @@ final class Backups {
         folder(bucket(name), target).made = agenda.now().minusMillis(1);
     }
 
+    /** How many backups a target keeps of all buckets. */
+    int files() {
+        return buckets.size() * KEPT;
+    }
+
     private void round(Bucket bucket, String target) {
         bucket.roundDue = false;
         if (folder(bucket, target).changes != bucket.changes) {

@@ -110,7 +110,11 @@ public final class Replay {
         Stream<String> holding = cohorts.stream().flatMap(cohort -> cohort.share.stream())
                 .flatMap(share -> Destination.members(share.target()).stream());
         conditions.upkeep().ifPresent(upkeep -> Stream.concat(policy.targets(), holding).distinct().forEach(target -> {
-            new Audits(agenda, log, upkeep, packs, destinations.apply(target)).start();
+            var audits = new Audits(agenda, log, upkeep, packs, destinations.apply(target));
+            audits.start();
+            if (policy.protect().target().equals(Optional.of(target))) {
+                audits.startBackupChecks(backups.files());
+            }
             agenda.every(upkeep.backupEvery(), times -> backups.scheduled(target, times));
         }));
         agenda.play();

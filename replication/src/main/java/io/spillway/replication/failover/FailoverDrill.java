@@ -18,6 +18,7 @@ import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
+import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Section.Standing;
@@ -115,6 +116,11 @@ public final class FailoverDrill {
                 for (ObjectVersion version : stream.sample(container.ref(), OBJECTS, members.random())) {
                     bytes += read(container.name(), version, problems);
                     read++;
+                }
+                if (problems.isEmpty()) {
+                    members.targets().findUnreadable(
+                            new Candidates.ContainerEntry(container.ref(), container.account(), container.name()))
+                            .ifPresent(problems::add);
                 }
             }
         } catch (ObjectStoreException | IOException e) {

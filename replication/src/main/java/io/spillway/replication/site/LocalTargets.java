@@ -3,11 +3,14 @@ package io.spillway.replication.site;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
 
 /** The targets of this site. What both sites can read goes from one to the other as a pointer. */
 public interface LocalTargets {
@@ -56,4 +59,9 @@ public interface LocalTargets {
 
     /** Destroys the superseded keys among the former primary's {@link #destroyedKeys}. */
     default void completeShreds(Set<String> ids) throws IOException {}
+
+    /** Names an object of the bucket whose chunks or pack this site could not read. */
+    default Optional<String> findUnreadable(Candidates.ContainerEntry bucket) throws ObjectStoreException {
+        return Optional.empty();
+    }
 }

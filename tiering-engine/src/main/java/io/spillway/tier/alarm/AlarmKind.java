@@ -84,6 +84,10 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
                     "$0 remain, and are billed", "Check the target's locks and delete permission"),
             new AlarmKind(CRITICAL, "backups in target \\S+", "/targets",
                     "$0 are out of date: a restore would lose recent changes", "Probe the target, and back up again"),
+            new AlarmKind(CRITICAL, "backups missing in (target \\S+)", "/targets",
+                    "backups in $1 are missing or damaged: a restore would fail", "Let the target take writes; Spillway replaces them"),
+            new AlarmKind(WARNING, "backups replaced in (target \\S+)", "/targets",
+                    "backups in $1 were missing or damaged, and were made again", "Find out what else writes to the target, and audit it"),
             new AlarmKind(CRITICAL, "restore from target \\S+", "/targets",
                     "a $0 may be incomplete", "Correct the cause, and back up again"),
             // Policies.

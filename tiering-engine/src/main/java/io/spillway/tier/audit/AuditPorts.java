@@ -17,6 +17,7 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
+import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.target.TargetCircuitBreaker;
 import io.spillway.tier.target.TargetWatch;
@@ -35,4 +36,4 @@ public record AuditPorts(RemoteObjects objects, Candidates candidates, Transitio
         TargetCircuitBreaker breaker, AlarmBook alarms,
         ArchiveRestores restores, TargetWatch watch,
         ClusterId cluster, Path scratch, KeptTexts texts, BooleanSupplier ourTurn, InstantSource time,
-        RandomGenerator random, ProtectionQueue queue) {}
+        RandomGenerator random, ProtectionQueue queue, BackupCheck backups) {}

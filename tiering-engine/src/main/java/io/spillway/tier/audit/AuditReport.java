@@ -56,6 +56,11 @@ public record AuditReport(String target, boolean over, Optional<Instant> began, 
         return new AuditReport(target, over, began, ended, Optional.of(why), figures, examples, troubles);
     }
 
+    /** The packs are audited, but backups have yet to be replaced. */
+    AuditReport unfinished(String why) {
+        return new AuditReport(target, false, began, ended, Optional.of(why), figures, examples, troubles);
+    }
+
     public long count(Figure figure) {
         return figures.getOrDefault(figure, 0L);
     }

@@ -18,19 +18,15 @@ import java.util.function.BooleanSupplier;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.job.JobOrder;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
-import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
-import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
-import io.spillway.cluster.api.transition.RemoteObjects.Version;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
+import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.target.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,6 +98,11 @@ public final class Auditor {
     /** One that was asked for is not over before it has begun. */
     private AuditReport report(AuditState state, String target) {
         AuditReport report = state.report(asked.contains(target));
+        Optional<BackupCheck.Verdict> backups = ports.targets().find(target).map(ports.backups()::verdict)
+                .filter(verdict -> !verdict.damaged().isEmpty());
+        if (report.over() && backups.isPresent()) {
+            return report.unfinished(backups.get().fault());
+        }
         return report.over() || !isPaused(target)
                 ? report
                 : report.waiting("it is paused; spillway job resume continues it");
@@ -139,44 +140,9 @@ public final class Auditor {
         return listings.stream().min(Comparator.naturalOrder());
     }
 
-    /**
-     * A page of objects that cannot be read, since their only bytes are in remote objects that are not in order. It may be
-     * empty and not the last.
-     *
-     * @param container that all of them are in; empty if there are none at all
-     */
-    public record Lost(Optional<ContainerName> container, List<Version> objects, Optional<Place> next) {}
-
-    /** Where the next page begins: in this container, behind this key. */
-    public record Place(ContainerName container, Optional<ObjectKey> after) {}
-
-    /** Lost objects by container and key. */
-    public Lost lost(Optional<Place> from) throws ObjectStoreException {
-        TreeMap<ContainerName, ContainerRef> containers = new TreeMap<>(Comparator.comparing(ContainerName::value));
-        for (ContainerRef ref : doubtful()) {
-            ports.candidates().container(ref).ifPresent(found -> containers.put(found.name(), ref));
-        }
-        Map.Entry<ContainerName, ContainerRef> at = from.isPresent()
-                ? containers.ceilingEntry(from.get().container())
-                : containers.firstEntry();
-        if (at == null) {
-            return new Lost(Optional.empty(), List.of(), Optional.empty());
-        }
-        ContainerName name = at.getKey();
-        Unreadable page = ports.objects().unreadable(at.getValue(),
-                from.filter(place -> place.container().equals(name)).flatMap(Place::after));
-        Optional<Place> next = page.next().isPresent()
-                ? Optional.of(new Place(name, page.next()))
-                : Optional.ofNullable(containers.higherKey(name)).map(other -> new Place(other, Optional.empty()));
-        var lost = new ArrayList<>(page.versions());
-        for (var version : page.versions()) {
-            Optional<Candidate> copied = ports.candidates().exact(at.getValue(), version.key(), version.version())
-                    .filter(Candidate::local);
-            if (copied.isPresent() && ports.chunks().holds(at.getValue(), copied.get().generation())) {
-                lost.remove(version);
-            }
-        }
-        return new Lost(Optional.of(name), lost, next);
+    /** When the last complete comparison of a target's listing with the metadata began. */
+    public Optional<Instant> compared(String target) {
+        return ports.targets().find(target).flatMap(found -> state(found).compared());
     }
 
     /** The containers in which a target's last audit could not read everything, by its stored state. */
@@ -184,18 +150,6 @@ public final class Auditor {
         return Set.copyOf(
                 new AuditState(target.name(), target.fingerprint(), texts.all(NAME + target.name() + "/").values())
                         .doubtful());
-    }
-
-    /** Containers that need remote objects which are not in order. */
-    private Set<ContainerRef> doubtful() throws ObjectStoreException {
-        Set<ContainerRef> containers = new HashSet<>();
-        for (String name : ports.targets().names()) {
-            Optional<Target> target = ports.targets().find(name);
-            if (target.isPresent()) {
-                containers.addAll(state(target.get()).doubtful());
-            }
-        }
-        return containers;
     }
 
     /** Makes the audits that are due, or asked for, in this thread. The first look tells what is known: a start has enough to do. */
@@ -242,9 +196,14 @@ public final class Auditor {
             ports.breaker().retry(target.name());
         }
         boolean audits = wanted || (told.contains(target.name()) && isDue(state));
+        Set<ContainerRef> doubted = state.doubtful();
         Optional<String> waits = audits ? audit(target, state, stopped) : Optional.empty();
         state.troubles(troubles(target.name(), state));
         if (audits) {
+            if (!doubted.equals(state.doubtful())) {
+                keep(target, state);
+                ports.backups().publishFindings(target);
+            }
             // Whoever waits for the end reads the troubles then.
             if (waits.isPresent()) {
                 state.waits(waits.get());
@@ -318,7 +277,7 @@ public final class Auditor {
 
     /** Answers why it does not go on; empty at its end. */
     private Optional<String> audit(Target target, AuditState state, BooleanSupplier interrupted)
-            throws InterruptedException {
+            throws InterruptedException, ObjectStoreException {
         state.continues();
         if (!ports.breaker().admits(target)) {
             return Optional.of("target " + target.name() + " is paused");
@@ -327,10 +286,16 @@ public final class Auditor {
             new TargetAudit(ports, target, state, settings, longestUpload, () -> keep(target, state), interrupted)
                     .run();
             ports.breaker().answered(target);
+            if (state.isRequested()) {
+                ports.backups().audit(target);
+            } else if (!state.isLook()) {
+                ports.backups().list(target);
+            }
             goesOn(target);
             return Optional.empty();
         } catch (CloudException e) {
             ports.breaker().failed(target, e);
+            ports.backups().noteUnreachable(target, e);
             return Optional.of(stopped(target, e));
         } catch (CutShortException e) {
             goesOn(target);

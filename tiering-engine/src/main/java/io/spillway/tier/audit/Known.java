@@ -22,6 +22,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.Budget.SameDay;
 import io.spillway.tier.audit.References.Reference;
+import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.proof.Proofs;
 import io.spillway.tier.target.Target;
 import org.slf4j.Logger;
@@ -180,12 +181,8 @@ final class Known implements AutoCloseable {
     }
 
     private void objects() throws ObjectStoreException, IOException, InterruptedException {
-        List<ContainerEntry> page = ports.candidates().containers(Optional.empty(), CONTAINERS);
-        while (!page.isEmpty()) {
-            for (ContainerEntry container : page) {
-                read(container.ref(), this::objects);
-            }
-            page = ports.candidates().containers(Optional.of(page.getLast().name()), CONTAINERS);
+        for (ContainerEntry container : KeptVersions.buckets(ports.candidates())) {
+            read(container.ref(), this::objects);
         }
     }
 

@@ -24,6 +24,7 @@ import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects;
@@ -39,11 +40,11 @@ import io.spillway.tier.audit.References.Reference;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.backup.ClusterFolders;
+import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.protect.CopyJobs;
-import io.spillway.tier.protect.CopyWalk;
 import io.spillway.tier.target.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -295,6 +296,7 @@ final class TargetAudit {
         if (proof.doubt().isPresent()) {
             state.doubt(known.container());
         } else {
+            ports.watch().verified(object.target(), new CloudKey(reference.key()));
             state.add(switch (proof.grade()) {
                 case DIGEST -> Figure.DIGESTS;
                 case SAMPLE -> Figure.SAMPLES;
@@ -414,7 +416,8 @@ final class TargetAudit {
             note.proof().doubt().filter(doubt -> doubt.cause() != Cause.ARCHIVED)
                     .ifPresent(_ -> wrong.add(note.key()));
         }
-        if (!wrong.isEmpty()) {
+        // A deleted bucket takes no new copies.
+        if (!wrong.isEmpty() && ports.candidates().deleted().stream().noneMatch(gone -> gone.ref().equals(container))) {
             moveAnew(container, wrong);
             copyAgain(container, wrong);
         }
@@ -439,7 +442,8 @@ final class TargetAudit {
 
     /** Protected objects whose copy is missing or wrong are copied again, if their local bytes are intact. */
     private void copyAgain(ContainerRef container, Set<String> wrong) throws ObjectStoreException {
-        CopyWalk.each(ports.candidates(), container, copied -> {
+        KeptVersions.each(ports.candidates(), container, page -> {
+            List<Generation> copied = page.stream().filter(Candidate::hasCopy).map(Candidate::generation).toList();
             List<Generation> damaged = new ArrayList<>();
             for (Generation version : copied) {
                 if (ports.objects().holding(container, version.version())

@@ -71,6 +71,9 @@ public final class BackupMaker {
 
     private record Renewal(ContainerRef container, String fingerprint) {}
 
+    /** This node's last backup of the namespace, by the fingerprint of its target. */
+    private final Map<String, RemoteObject> namespaceBackups = new ConcurrentHashMap<>();
+
     /**
      * Who makes backups, and where their files are written meanwhile.
      *
@@ -174,7 +177,7 @@ public final class BackupMaker {
         return backup;
     }
 
-    private Optional<Recorded> recorded(ContainerRef container, Target target) throws ObjectStoreException {
+    Optional<Recorded> recorded(ContainerRef container, Target target) throws ObjectStoreException {
         return containers.recorded(container).stream()
                 .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();
     }
@@ -459,9 +462,21 @@ public final class BackupMaker {
             BackupFolder.Sent sent = folder.put(new BackupName(Math.max(0, index), place.owner().epoch().term(), made),
                     turn.written(), target.keys().ofNamespace(), Step.NAMESPACE_PUT, tools.time().instant(),
                     () -> {});
+            namespaceBackups.put(target.fingerprint(), sent.remote());
             told(folder, folder.prune(sent, Step.NAMESPACE_PRUNE));
             return new Backup.Sent(sent.remote());
         }
+    }
+
+    /** Starts a new chain, because the recorded one is damaged. The leader of another group verifies that itself. */
+    void replace(ContainerRef container, Target target) throws ObjectStoreException, CloudException, IOException {
+        if (elsewhere.bucket(container, target).isEmpty()) {
+            var _ = send(container, target, false);
+        }
+    }
+
+    Optional<RemoteObject> lastNamespaceBackup(Target target) {
+        return Optional.ofNullable(namespaceBackups.get(target.fingerprint()));
     }
 
     private void requireEpoch(ContainerRef container, Epoch epoch) throws ObjectStoreException {

@@ -33,6 +33,9 @@ public interface EncryptionKeys {
         // Whoever makes no keys has none to bring.
     }
 
+    /** Verifies the wrapped copy of every key in the target, and replaces those that are missing or damaged. */
+    default void bringAll() throws CloudException, IOException {}
+
     /** The wrapped copies in the target that a restore needs for the account's objects: of its key, and of the namespace's. */
     default List<ExactRef> copiesFor(AccountName account) throws CloudException {
         return List.of();

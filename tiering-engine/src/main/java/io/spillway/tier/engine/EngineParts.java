@@ -10,6 +10,7 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.audit.AuditPorts;
 import io.spillway.tier.audit.Auditor;
+import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.collect.PackMerges;
@@ -18,6 +19,10 @@ import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.evacuate.Evacuator;
 import io.spillway.tier.evacuate.PairedCopies;
 import io.spillway.tier.evacuate.RestoresAhead;
+import io.spillway.tier.evidence.Claims;
+import io.spillway.tier.evidence.PackEvidence;
+import io.spillway.tier.evidence.Readability;
+import io.spillway.tier.evidence.Segments;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.journal.PlanNotices;
 import io.spillway.tier.move.Attempts;
@@ -55,7 +60,8 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
         ArchiveRestores restores,
         Auditor auditor,
         RecallRequests requests, RecallJobs jobs, PendingRestores resting, ClientsFirst clients,
-        RetentionKeeper retention, HistoryLocks locks, PackMerges merges, PlanNotices notices) {
+        RetentionKeeper retention, HistoryLocks locks, PackMerges merges, PlanNotices notices,
+        Readability readability, BackupCheck backupCheck, Claims claims) {
     /** @param planned told when something has been planned */
     static EngineParts of(TieringPorts ports, EngineSettings settings, TieringTools tools, Runnable planned) {
         Clock clock = tools.clock();
@@ -82,9 +88,17 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 new Recaller.Source(directory.candidates(), ports.store().objects(), restores, moves),
                 new Recaller.Tools(node.turn()::epoch, alarms, clock, failpoints));
         var former = new FormerCopies(directory.objects(), ports.targets(), clock);
+        var watch = new TargetWatch(ports.targets(), breaker, alarms,
+                new TargetWatch.Directory(directory.candidates(), directory.transitions(), directory.metachunks()),
+                clock, System::nanoTime);
+        var readability = new Readability(directory.candidates(), directory.history(), directory.queue(),
+                ports.store().chunks(), new PackEvidence(directory.objects(), ports.targets(), watch, clock),
+                new Segments(directory.candidates(), ports.store().largeObjects()), ports.store().objects(), alarms,
+                ports.store().destroyedKeys());
         var requests = new RecallRequests(directory.candidates(), directory.transitions(), journal,
-                ports.store().chunks(), former, recalls);
-        var jobs = new RecallJobs(new RecallWalk(directory.candidates(), directory.transitions(), ports.policies()),
+                readability, former, recalls);
+        var jobs = new RecallJobs(
+                new RecallWalk(directory.candidates(), directory.transitions(), ports.policies(), readability),
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, planned),
                 moves::limits, name -> breaker.outage(ports.targets(), name), directory.levels(),
                 new JobRunner.Host(directory.texts(), node.turn()::isOurs, clock), tools.random());
@@ -106,8 +120,8 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
         var relief = new PressureRelief(directory.candidates(), directory.transitions(), ports.store().pool(),
                 directory.texts(), directory.time());
         var spending = new Spending(directory.texts(), ports.policies(), clock);
-        var watch = new TargetWatch(ports.targets(), breaker, alarms, new TargetWatch.Directory(directory.candidates(),
-                directory.transitions(), directory.metachunks()), clock, System::nanoTime);
+        var backupCheck = new BackupCheck(backups, directory.backups(), ports.targets(), breaker, alarms,
+                directory.texts(), node.cluster(), clock);
         var collector = new RemoteCollector(ports.led().garbage(), backups,
                 new PackRewrites(moves, context::deadUntil, restores, ports.policies()::price,
                         settings.collect().grace(), alarms),
@@ -128,7 +142,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 ports.targets(), breaker, alarms, restores, watch,
                 node.cluster(),
                 node.scratch(), directory.texts(), node.turn()::isOurs, directory.time(), tools.random(),
-                directory.queue()),
+                directory.queue(), backupCheck),
                 settings.audit(),
                 settings.move().longestUpload());
         return new EngineParts(alarms, breaker, journal, moves, recalls, backups, releaser, collector, gate, relief,
@@ -136,7 +150,8 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 watch,
                 evacuator, ahead, copies, restores, auditor, requests, jobs,
                 new PendingRestores(restores, name -> isArchive(ports.targets(), name), clock), clients, retention,
-                locks, new PackMerges(protectedBuckets, directory.objects(), moves, backups, breaker, clock), notices);
+                locks, new PackMerges(protectedBuckets, directory.objects(), moves, backups, breaker, clock), notices,
+                readability, backupCheck, new Claims(readability, directory.backups(), backupCheck, breaker));
     }
 
     private static boolean isArchive(Targets targets, String name) {

@@ -13,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader;
@@ -43,6 +44,8 @@ import io.spillway.tier.backup.BackupsAfterMoves;
 import io.spillway.tier.backup.FullBackup;
 import io.spillway.tier.collect.PackMerges;
 import io.spillway.tier.collect.RemoteCollector;
+import io.spillway.tier.evidence.Claims;
+import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.protect.ProtectionPorts;
 import io.spillway.tier.protect.Protector;
@@ -101,7 +104,8 @@ public final class TieringEngine implements AutoCloseable {
         this.protector = new Protector(new ProtectionPorts(rows.history(), rows.queue(), rows.candidates(),
                 ports.led().candidates(), rows.transitions(), rows.backups(), rows.texts(), rows.levels(),
                 ports.store().chunks(), ports.targets(), ports.policies(), ports.node().turn(), parts.journal(),
-                parts.backups(), parts.locks(), parts.breaker(), parts.alarms(), tools.clock(), wake::release),
+                parts.backups(), parts.locks(), parts.breaker(), parts.alarms(), tools.clock(), wake::release,
+                parts.readability()),
                 transitions::start);
         this.runs = new GroupRuns(ports, parts, engines::releasedElsewhere, wake::release, () -> closed);
     }
@@ -122,6 +126,7 @@ public final class TieringEngine implements AutoCloseable {
                 PeriodicTask.of("tiering-restores", interval, onLeader(this::checkRestores).onlyIf(this::isOurTurn)),
                 PeriodicTask.of("tiering-groups", Duration.ofSeconds(1), engines::coordinate),
                 PeriodicTask.of("protection", Duration.ofSeconds(1), protector::look),
+                PeriodicTask.of("backup-checks", Duration.ofSeconds(5), this::checkBackups),
                 PeriodicTask.of("protection-jobs", interval,
                         onLeader(protector.copies()::look).onlyIf(this::isOurTurn)),
                 PeriodicTask.of("tiering-copies", interval, onLeader(parts.copies()::lookAgain)),
@@ -425,6 +430,22 @@ public final class TieringEngine implements AutoCloseable {
         return parts.restores();
     }
 
+    /** Starts the checks of backups that are due. */
+    public void checkBackups() {
+        if (isOurTurn()) {
+            parts.backupCheck().startDue(ports.policies().inForce().stream()
+                    .flatMap(version -> version.policy().protect().target().stream()).collect(Collectors.toSet()));
+        }
+    }
+
+    public Readability readability() {
+        return parts.readability();
+    }
+
+    public Claims claims() {
+        return parts.claims();
+    }
+
     public Protector protector() {
         return protector;
     }
@@ -451,6 +472,7 @@ public final class TieringEngine implements AutoCloseable {
             tasks.forEach(PeriodicTask::close);
             PeriodicTask.drain(tasks, CLOSING);
             protector.close();
+            parts.backupCheck().close();
             parts.collector().end(CLOSING);
             parts.jobs().close();
             parts.auditor().jobs().close();

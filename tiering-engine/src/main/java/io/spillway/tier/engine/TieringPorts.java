@@ -2,12 +2,15 @@ package io.spillway.tier.engine;
 
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.LargeObjects;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.transition.Candidates;
@@ -50,7 +53,8 @@ public record TieringPorts(Directory directory, Store store, Targets targets, Po
      *
      * @param inUse whether clients use the store just now
      */
-    public record Store(ObjectReader objects, LocalChunks chunks, LocalPool pool, BooleanSupplier inUse) {}
+    public record Store(ObjectReader objects, LocalChunks chunks, LocalPool pool, BooleanSupplier inUse,
+            LargeObjects largeObjects, Supplier<Set<String>> destroyedKeys) {}
 
     /**
      * Who works here.

@@ -32,6 +32,7 @@ import io.spillway.line.meter.Work;
 import io.spillway.tier.backup.Backup;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.evacuate.Evacuator.Directory;
+import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.move.CopyMover;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
@@ -96,17 +97,13 @@ public final class PairedCopies {
 
     private boolean move(String leaves, Evacuation evacuation) throws ObjectStoreException, InterruptedException {
         boolean any = false;
-        List<ContainerEntry> page = directory.candidates().containers(Optional.empty(), PAGE);
-        while (!page.isEmpty()) {
-            for (ContainerEntry container : page) {
-                try {
-                    any |= move(container, leaves, evacuation);
-                } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-                    LOG.warn("bucket {} is skipped while copies leave target {}: {}", container.name(), leaves,
-                            e.getMessage());
-                }
+        for (ContainerEntry container : KeptVersions.liveBuckets(directory.candidates())) {
+            try {
+                any |= move(container, leaves, evacuation);
+            } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
+                LOG.warn("bucket {} is skipped while copies leave target {}: {}", container.name(), leaves,
+                        e.getMessage());
             }
-            page = directory.candidates().containers(Optional.of(page.getLast().name()), PAGE);
         }
         if (any) {
             backUp(evacuation.to(), backups::backUpNamespace);

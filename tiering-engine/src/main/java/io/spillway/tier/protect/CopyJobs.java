@@ -31,6 +31,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.tier.evidence.KeptVersions;
 
 /**
  * The two jobs on a bucket's protecting copies. A refetch brings back the local bytes of objects whose volumes are lost; meanwhile
@@ -53,7 +54,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
      * A bucket's last job. The ID is the bucket's reference.
      *
      * @param reason the lost volumes, or the time since which the bucket has no target; another reason starts another job
-     * @param cursor of a {@link CopyWalk}
+     * @param cursor of a {@link KeptVersions}
      */
     public record Job(String id, Kind kind, String reason, ContainerName bucket, Instant begun, JobState state,
             long seen,
@@ -101,7 +102,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
             return known.get();
         }
         var job = new Job(bucket.ref().value(), kind, reason, bucket.name(), ports.clock().instant(), JobState.RUNNING,
-                0, 0, CopyWalk.START.cursor(), Optional.empty());
+                0, 0, KeptVersions.START.cursor(), Optional.empty());
         String _ = store(job);
         schedule();
         return job;
@@ -114,7 +115,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
         if (last.isPresent()) {
             Job job = last.get();
             String _ = store(new Job(job.id, job.kind, job.reason, job.bucket, ports.clock().instant(),
-                    job.state.isOver() ? JobState.RUNNING : job.state, 0, 0, CopyWalk.START.cursor(),
+                    job.state.isOver() ? JobState.RUNNING : job.state, 0, 0, KeptVersions.START.cursor(),
                     Optional.empty()));
             schedule();
         }
@@ -153,11 +154,11 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
                 run.checkpoint(now -> now.in(JobState.CANCELLED));
                 return;
             }
-            var walk = new CopyWalk(job.cursor);
+            var walk = new KeptVersions(job.cursor);
             List<Candidate> page = walk.page(ports.candidates(), bucket);
             long failed = job.kind == Kind.REFETCH ? refetch(run, bucket, page) : cleanUp(bucket, page);
             // Versions that are not current are rarely read, so they are not fetched.
-            Optional<CopyWalk> next = walk.past(page).filter(at -> at.isAtCurrent() || job.kind == Kind.CLEANUP);
+            Optional<KeptVersions> next = walk.past(page).filter(at -> at.isAtCurrent() || job.kind == Kind.CLEANUP);
             run.checkpoint(
                     now -> next.map(at -> now.past(at.cursor(), page.size(), failed)).orElse(now.in(JobState.DONE)));
         };

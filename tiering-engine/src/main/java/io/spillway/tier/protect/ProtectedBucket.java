@@ -6,9 +6,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,6 +63,7 @@ public final class ProtectedBucket {
     private final ContainerEntry bucket;
     private final ProtectionAlarms alarms;
     private final HistoryRelease release;
+    private final CopyMigration migration;
     private final AtomicBoolean running = new AtomicBoolean();
     /** Held while copies are planned and started, so that newer writes do not take the slots of older ones. */
     private final Semaphore starting = new Semaphore(1);
@@ -95,6 +98,7 @@ public final class ProtectedBucket {
         this.bucket = bucket;
         this.policy = policy;
         this.release = new HistoryRelease(ports, bucket.ref());
+        this.migration = new CopyMigration(ports, moves, bucket);
         this.alarms = new ProtectionAlarms(ports, bucket);
     }
 
@@ -208,6 +212,7 @@ public final class ProtectedBucket {
 
     private void round(Target target) throws ObjectStoreException, IOException, InterruptedException {
         review();
+        migration.advance(target, policy);
         Progress progress = progress();
         boolean idle = progress.recoveryPoint().equals(Optional.of(Instant.MAX)) && isBackedUp(target);
         if (!idle && ports.breaker().admits(target)) {
@@ -237,6 +242,7 @@ public final class ProtectedBucket {
         long end = System.nanoTime() + every - Math.min(backupNanos, every / 2);
         boolean started = startCopies(target, 0);
         boolean seeds = true;
+        Set<Generation> examined = new HashSet<>();
         for (Progress now = progress(); !ended && end - System.nanoTime() > 0 && !ports.breaker().pauses(target.name())
                 && (now.seeding()
                         || now.oldest().filter(oldest -> !oldest.isAfter(begun)).isPresent()); now = progress()) {
@@ -246,8 +252,21 @@ public final class ProtectedBucket {
             } else {
                 seeds = seeds && planFirstCopy(target);
                 Thread.sleep(POLL);
+                markUnreadable(examined);
             }
         }
+    }
+
+    /** Stops waiting for the versions whose copy has failed because their own bytes are damaged. */
+    private void markUnreadable(Set<Generation> examined) throws ObjectStoreException {
+        List<Candidate> failed = new ArrayList<>();
+        for (Generation version : ports.readability().suspects(ref())) {
+            if (examined.add(version)) {
+                ports.candidates().exact(ref(), version.key(), version.version())
+                        .filter(found -> found.target().isEmpty()).ifPresent(failed::add);
+            }
+        }
+        queue.mark(ref(), List.copyOf(ports.readability().localFaults(ref(), failed).keySet()), Standing.LOST);
     }
 
     /** Plans and starts the copies of new writes, if a page of them has so many bytes. Returns false if another thread is at it. */
@@ -331,10 +350,11 @@ public final class ProtectedBucket {
 
     private Map<Standing, List<Queued>> sort(List<Queued> page) throws ObjectStoreException {
         Predicate<Candidate> isHeld = PolicyGate.isHeld(policy, bucket, ports.clock().instant());
-        boolean anyLost = !ports.chunks().lostVolumes().isEmpty();
+        Set<VersionId> lost = ports.readability()
+                .localFaults(ref(), page.stream().map(Queued::version).toList()).keySet();
         Map<Standing, List<Queued>> sorted = new EnumMap<>(Standing.class);
         for (Queued queued : page) {
-            sorted.computeIfAbsent(anyLost && ports.chunks().isLost(ref(), queued.version().generation())
+            sorted.computeIfAbsent(lost.contains(id(queued))
                     ? Standing.LOST
                     : isHeld.test(queued.version()) ? Standing.HELD : Standing.WAITING, _ -> new ArrayList<>())
                     .add(queued);
@@ -388,7 +408,9 @@ public final class ProtectedBucket {
             // The target still takes copies, so it is not paused.
             return Optional.of("its copies cannot be locked: " + e.getMessage());
         }
-        queue.publish(ref(), before, time);
+        if (before.recoveryPoint().isPresent() || migration.isDone()) {
+            queue.publish(ref(), before, time);
+        }
         return Optional.empty();
     }
 }

@@ -12,6 +12,7 @@ import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.retention.HistoryLocks;
 import io.spillway.tier.run.PolicyVersions;
@@ -28,4 +29,5 @@ import io.spillway.tier.target.Targets;
 public record ProtectionPorts(History history, ProtectionQueue queue, Candidates candidates, Candidates led,
         Transitions transitions, ContainerBackups recorded, KeptTexts texts, FormatLevels levels, LocalChunks chunks,
         Targets targets, PolicyVersions policies, Leadership turn, IntentJournal journal, BackupMaker backups,
-        HistoryLocks locks, TargetCircuitBreaker breaker, AlarmBook alarms, Clock clock, Runnable wake) {}
+        HistoryLocks locks, TargetCircuitBreaker breaker, AlarmBook alarms, Clock clock, Runnable wake,
+        Readability readability) {}

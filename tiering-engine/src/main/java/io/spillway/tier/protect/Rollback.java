@@ -2,6 +2,7 @@ package io.spillway.tier.protect;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
@@ -26,11 +27,15 @@ import io.spillway.cluster.api.transition.Intent.Generation;
  * @param position of the bucket when it was planned; later writes of clients stay
  * @param started just before its first change, so a rollback to that time undoes it
  * @param cursor the last key that this pass has dealt with
+ * @param reasons why the earlier content of keys is gone, as far as this pass has found
  */
 public record Rollback(String id, Selection selection, Instant begun, long position, JobState state,
-        Optional<String> problem, Optional<Instant> started, Optional<ObjectKey> cursor, Tally planned, Tally done)
+        Optional<String> problem, Optional<Instant> started, Optional<ObjectKey> cursor, Tally planned, Tally done,
+        List<String> reasons)
         implements
             StoredJob<Rollback> {
+    /** The row has little room beside the examples. */
+    private static final int MAX_REASONS = 3;
 
     /**
      * What is rolled back, and to when.
@@ -39,7 +44,11 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
      * @param deleted whether the bucket has to be listed again first
      */
     public record Selection(ContainerRef container, ContainerName bucket, Instant moment, String prefix, boolean exact,
-            boolean deleted) {}
+            boolean deleted) {
+        boolean includes(ObjectKey key) {
+            return exact ? key.value().equals(prefix) : key.value().startsWith(prefix);
+        }
+    }
 
     /**
      * Counts of keys.
@@ -87,17 +96,19 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
 
     @Override
     public Rollback in(JobState next, Optional<String> why) {
-        return new Rollback(id, selection, begun, position, next, why, started, cursor, planned, done);
+        return new Rollback(id, selection, begun, position, next, why, started, cursor, planned, done, reasons);
     }
 
     Rollback startedAt(Instant time) {
-        return new Rollback(id, selection, begun, position, state, problem, Optional.of(time), cursor, planned, done);
+        return new Rollback(id, selection, begun, position, state, problem, Optional.of(time), cursor, planned, done,
+                List.of());
     }
 
-    Rollback past(Optional<ObjectKey> next, List<Step> steps) {
+    Rollback past(Optional<ObjectKey> next, List<Step> steps, Collection<String> found) {
         boolean plans = state == JobState.PLANNING;
         return new Rollback(id, selection, begun, position, state, problem, started, next,
-                plans ? planned.plus(steps) : planned, plans ? done : done.plus(steps));
+                plans ? planned.plus(steps) : planned, plans ? done : done.plus(steps),
+                Stream.concat(reasons.stream(), found.stream()).distinct().limit(MAX_REASONS).toList());
     }
 
     /** One field on each line. */
@@ -112,6 +123,8 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
                     .forEach(number -> fields.add(number.toString()));
             tally.examples.forEach(example -> fields.addAll(List.of(example.action.name(), example.key)));
         }
+        // Format 25 ignores the fields behind the tallies.
+        fields.addAll(reasons);
         return fields.stream().map(field -> field.replace("%", "%25").replace("\n", "%0A"))
                 .collect(Collectors.joining("\n"));
     }
@@ -125,7 +138,13 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
                 Boolean.parseBoolean(fields.next()));
         return new Rollback(id, selection, Instant.parse(fields.next()), Long.parseLong(fields.next()),
                 JobState.valueOf(fields.next()), optional(fields), optional(fields).map(Instant::parse),
-                optional(fields).map(ObjectKey::new), tally(fields), tally(fields));
+                optional(fields).map(ObjectKey::new), tally(fields), tally(fields), remaining(fields));
+    }
+
+    private static List<String> remaining(Iterator<String> fields) {
+        List<String> rest = new ArrayList<>();
+        fields.forEachRemaining(rest::add);
+        return List.copyOf(rest);
     }
 
     private static Optional<String> optional(Iterator<String> fields) {

@@ -4,8 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -27,7 +30,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
-import io.spillway.cluster.api.transition.LocalChunks;
+import io.spillway.tier.evidence.Readability;
 
 /** Rollbacks. A job counts first what would change, and waits to be resumed. Each key then changes atomically; the bucket does not. */
 public final class RollbackJobs extends JobRunner<Rollback> {
@@ -36,7 +39,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
 
     private final History history;
     private final Candidates candidates;
-    private final LocalChunks chunks;
+    private final Readability readability;
     private final Copier copier;
     private final CopyJobs copies;
     private final FormatLevels levels;
@@ -49,13 +52,13 @@ public final class RollbackJobs extends JobRunner<Rollback> {
                 throws ObjectStoreException;
     }
 
-    public RollbackJobs(History history, Candidates candidates, LocalChunks chunks, Copier copier, CopyJobs copies,
+    public RollbackJobs(History history, Candidates candidates, Readability readability, Copier copier, CopyJobs copies,
             FormatLevels levels,
             Host host, RandomGenerator random) {
         super("rollback", "rollback/", HISTORY, host);
         this.history = history;
         this.candidates = candidates;
-        this.chunks = chunks;
+        this.readability = readability;
         this.copier = copier;
         this.copies = copies;
         this.levels = levels;
@@ -101,7 +104,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         Instant now = host().clock().instant();
         return add(new Rollback(HexId.inOrderOfTime(now.toEpochMilli(), random), selection, now,
                 history.state(selection.container()).position(), JobState.PLANNING, Optional.empty(), Optional.empty(),
-                Optional.empty(), Rollback.Tally.NONE, Rollback.Tally.NONE), MAX_OPEN);
+                Optional.empty(), Rollback.Tally.NONE, Rollback.Tally.NONE, List.of()), MAX_OPEN);
     }
 
     /** Cancels a job, and forgets it if it has changed nothing, so that plans do not fill the history. */
@@ -136,10 +139,11 @@ public final class RollbackJobs extends JobRunner<Rollback> {
             }
             long saved = host().ticker().nanos();
             var pages = new Differences(history, selection, run.job().cursor());
+            var check = new RollbackCheck(readability, selection);
             boolean more = true;
             while (more && !run.throttle().isStopped()
                     && host().ticker().since(saved).compareTo(CHECKPOINT_EVERY) < 0) {
-                more = page(run, selection, pages);
+                more = page(run, selection, pages, check);
             }
             JobState end = run.state() == JobState.PLANNING ? JobState.READY : JobState.DONE;
             boolean ended = !more;
@@ -161,19 +165,17 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     /** Returns whether another page follows. */
-    private boolean page(JobRun<Rollback> run, Rollback.Selection selection, Differences pages)
+    private boolean page(JobRun<Rollback> run, Rollback.Selection selection, Differences pages, RollbackCheck check)
             throws ObjectStoreException, JobRefusedException, InterruptedException {
         ContainerRef bucket = selection.container();
         requireReach(bucket, selection.bucket(), selection.moment());
         History.Steps page = pages.next();
-        boolean anyLost = !chunks.lostVolumes().isEmpty();
+        List<Step> selected = page.steps().stream().filter(step -> selection.includes(step.key())).toList();
+        Map<ObjectKey, String> obstacles = check.obstacles(selected);
         List<Step> steps = new ArrayList<>();
         List<ObjectKey> keys = new ArrayList<>();
-        for (Step step : page.steps()) {
-            if (selection.exact() && !step.key().value().equals(selection.prefix())) {
-                continue;
-            }
-            if (anyLost && step.version().isPresent() && chunks.isLost(bucket, step.version().get())) {
+        for (Step step : selected) {
+            if (obstacles.containsKey(step.key())) {
                 // An object that can be read must not give way to one that cannot.
                 steps.add(new Step(step.key(), Action.GONE, step.version()));
             } else if (run.state() == JobState.PLANNING) {
@@ -188,7 +190,14 @@ public final class RollbackJobs extends JobRunner<Rollback> {
             }
         }
         Optional<ObjectKey> next = page.next().filter(_ -> !selection.exact());
-        run.report(job -> job.past(next, steps));
+        Set<String> reasons = new LinkedHashSet<>(obstacles.values());
+        if (next.isEmpty()) {
+            check.checkUnchangedManifests((manifest, why) -> {
+                steps.add(new Step(manifest.key(), Action.GONE, Optional.of(manifest)));
+                reasons.add(why);
+            });
+        }
+        run.report(job -> job.past(next, steps, reasons));
         return next.isPresent();
     }
 

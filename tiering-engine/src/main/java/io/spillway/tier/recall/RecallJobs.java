@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.job.JobAction;
@@ -173,21 +174,23 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     private boolean count(JobRun<RecallJob> run, RecallJob job) throws ObjectStoreException {
         Page page = walk.next(job, job.cursor().at().orElse(Position.START));
         Map<String, Amount> found = new HashMap<>(job.found());
-        for (Found object : page.objects()) {
+        for (Found object : page.wanted().stream().flatMap(entry -> entry.getValue().stream()).toList()) {
             long length = object.generation().length();
             found.merge(object.target(), object.local() && levels.current().isAtLeast(FormatLevel.V25)
                     ? new Amount(1, length, 0, 1, length)
                     : new Amount(1, length, share(length, packs.apply(object.target()))),
                     Amount::plus);
         }
+        // While the job counts, its cursor adds up the objects that cannot be read.
+        long unreadable = job.cursor().asked() + page.unreadable();
         RecallJob counted = job.found(found, job.staying() + page.staying().size());
         if (page.next().isPresent()) {
             // After a restart it counts anew.
-            run.report(_ -> counted.at(new Cursor(page.next(), 0, 0)));
+            run.report(_ -> counted.at(new Cursor(page.next(), 0, unreadable)));
             return true;
         }
         return advance(run, counted.left(counted.objects()).at(Cursor.startOf(0))
-                .in(counted.isEmpty() ? JobState.DONE : JobState.READY));
+                .in(counted.isEmpty() && unreadable == 0 ? JobState.DONE : JobState.READY));
     }
 
     /** Of a remote object. */
@@ -199,16 +202,22 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         Cursor cursor = job.cursor();
         Page page = walk.next(job, cursor.at().orElseThrow());
         // Asking again would use up the rounds, and report objects as failed that are on their way.
-        if (cursor.round() > 0 && !page.objects().isEmpty()
-                && recalls.anyComesForOthers(job, page.container().orElseThrow(), page.objects())) {
-            run.report(now -> now.left(cursor.asked() + page.objects().size()));
-            return false;
+        for (Map.Entry<ContainerRef, List<Found>> wanted : page.wanted()) {
+            if (cursor.round() > 0 && recalls.anyComesForOthers(job, wanted.getKey(), wanted.getValue())) {
+                run.report(now -> now.left(cursor.asked() + wanted.getValue().size()));
+                return false;
+            }
         }
         if (!page.staying().isEmpty()) {
             recalls.stay(job, page.container().orElseThrow(), page.staying());
         }
-        long coming = page.objects().isEmpty() ? 0 : recalls.ask(job, page.container().orElseThrow(), page.objects());
-        long here = page.objects().size() - coming;
+        long coming = page.unreadable();
+        long here = 0;
+        for (Map.Entry<ContainerRef, List<Found>> wanted : page.wanted()) {
+            long planned = recalls.ask(job, wanted.getKey(), wanted.getValue());
+            coming += planned;
+            here += wanted.getValue().size() - planned;
+        }
         return advance(run, job.left(Math.max(0, job.left() - here))
                 .at(new Cursor(page.next(), cursor.round(), cursor.asked() + coming)));
     }

@@ -16,12 +16,12 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.Movement;
-import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.transition.Transitions.Advance;
+import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.proof.FormerCopies;
@@ -32,7 +32,7 @@ public final class RecallRequests {
     private final Candidates candidates;
     private final Transitions transitions;
     private final IntentJournal journal;
-    private final LocalChunks chunks;
+    private final Readability readability;
     private final FormerCopies formerCopies;
     private final Recaller recaller;
 
@@ -51,12 +51,12 @@ public final class RecallRequests {
     }
 
     public RecallRequests(Candidates candidates, Transitions transitions, IntentJournal journal,
-            LocalChunks chunks, FormerCopies formerCopies, Recaller recaller) {
+            Readability readability, FormerCopies formerCopies, Recaller recaller) {
         this.formerCopies = formerCopies;
         this.candidates = candidates;
         this.transitions = transitions;
         this.journal = journal;
-        this.chunks = chunks;
+        this.readability = readability;
         this.recaller = recaller;
     }
 
@@ -101,12 +101,15 @@ public final class RecallRequests {
                 return open.isPresent() ? takeBack(open.get(), cause, speed) : Answer.BUSY;
             }
         }
-        if (candidate.get().target().isEmpty()) {
-            return chunks.isLost(container, candidate.get().generation()) ? Answer.LOST : Answer.LOCAL;
-        }
         if (candidate.get().local()) {
-            // Its remote copy protects it.
-            return Answer.LOCAL;
+            if (readability.localFaults(container, List.of(candidate.get())).isEmpty()) {
+                return Answer.LOCAL;
+            }
+            // Only a refetch replaces the chunks of a version that has a protecting copy.
+            return candidate.get().target().isEmpty()
+                    ? Answer.LOST
+                    : fetch(container, candidate.get().generation(), candidate.get().target().get(),
+                            new Cause.ByRequest(Cause.ByRequest.REFETCH, readability.packs().clock().instant()), speed);
         }
         return fetch(container, candidate.get().generation(), candidate.get().target().get(), cause, speed);
     }
@@ -146,7 +149,7 @@ public final class RecallRequests {
     private boolean isWholeWhereItWas(Intent open, Committed committed) throws ObjectStoreException {
         return committed.former().isPresent()
                 ? formerCopies.stands(open.container(), committed.former().get())
-                : chunks.holds(open.container(), open.generation());
+                : readability.chunks().holds(open.container(), open.generation());
     }
 
     private static Answer outcome(Advance advance) {

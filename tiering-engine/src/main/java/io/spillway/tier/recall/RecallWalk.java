@@ -2,8 +2,13 @@ package io.spillway.tier.recall;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
@@ -24,6 +29,9 @@ import io.spillway.policy.Rule;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.predicate.Predicate;
+import io.spillway.tier.evidence.KeptVersions;
+import io.spillway.tier.evidence.Readability;
+import io.spillway.tier.evidence.Segments;
 import io.spillway.tier.run.FolderFacts;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.PolicyVersions;
@@ -37,8 +45,11 @@ public final class RecallWalk {
     private final Candidates candidates;
     private final Transitions transitions;
     private final PolicyVersions policies;
+    private final Readability readability;
 
-    public RecallWalk(Candidates candidates, Transitions transitions, PolicyVersions policies) {
+    public RecallWalk(Candidates candidates, Transitions transitions, PolicyVersions policies,
+            Readability readability) {
+        this.readability = readability;
         this.policies = policies;
         this.candidates = candidates;
         this.transitions = transitions;
@@ -69,9 +80,22 @@ public final class RecallWalk {
      *
      * @param staying those that are here already, and are to get the job's stay instead of their own
      * @param next empty at the end of the walk
+     * @param segments the tiered segments of its large objects that the selection does not find itself, by bucket
+     * @param unreadable objects that no recall can make readable
      */
     record Page(Optional<ContainerRef> container, List<Found> objects, List<Generation> staying,
-            Optional<Position> next) {}
+            Optional<Position> next,
+            Map<ContainerRef, List<Found>> segments, long unreadable) {
+        Page(Optional<ContainerRef> container, List<Found> objects, List<Generation> staying, Optional<Position> next) {
+            this(container, objects, staying, next, Map.of(), 0);
+        }
+
+        /** The objects and the segments, by bucket. */
+        List<Map.Entry<ContainerRef, List<Found>>> wanted() {
+            return Stream.concat(container.map(bucket -> Map.entry(bucket, objects)).stream(),
+                    segments.entrySet().stream()).filter(entry -> !entry.getValue().isEmpty()).toList();
+        }
+    }
 
     Page next(RecallJob job, Position from) throws ObjectStoreException {
         RecallSelection selection = job.selection();
@@ -95,8 +119,9 @@ public final class RecallWalk {
                     Optional<Candidate> object = candidates
                             .exact(container, intent.generation().key(), intent.generation().version())
                             .filter(found -> selection.isTagged(found.tags()));
-                    if (object.isPresent() && (earlier.isEmpty()
-                            || keepsLocal(earlier.get(), intent, folders.of(object.get()), job.begun()))) {
+                    if (object.isPresent() && !KeptVersions.isSetAside(candidates, container, object.get().generation())
+                            && (earlier.isEmpty()
+                                    || keepsLocal(earlier.get(), intent, folders.of(object.get()), job.begun()))) {
                         moved.add(found(intent, object.get()));
                     }
                 }
@@ -106,18 +131,59 @@ public final class RecallWalk {
                             page.isEmpty() ? "" : page.getLast().id().value(), false)));
         }
         if (from.former()) {
-            List<Candidate> page = candidates.former(container, Optional.of(new VersionId(from.within())), PAGE);
-            return new Page(Optional.of(container), found(selection, page), staying(job, page),
+            List<Candidate> page = new KeptVersions("v" + from.within()).page(candidates, container);
+            List<Candidate> visible = new ArrayList<>();
+            for (Candidate version : page) {
+                if (isMeant(selection, version)
+                        && !KeptVersions.isSetAside(candidates, container, version.generation())) {
+                    visible.add(version);
+                }
+            }
+            return page(job, entry.get(), visible,
                     Optional.of(new Position(bucket, container.value(),
                             page.isEmpty() ? "" : page.getLast().generation().version().value(), !page.isEmpty())));
         }
         var filter = new CandidateFilter.Matching(new Predicate.KeyStartsWith(selection.prefix()), Instant.EPOCH);
         List<Candidate> page = candidates.page(container, filter,
                 Optional.of(from.within()).filter(key -> !key.isEmpty()).map(ObjectKey::new), PAGE);
-        return new Page(Optional.of(container), found(selection, page), staying(job, page),
+        return page(job, entry.get(), page,
                 Optional.of(page.isEmpty()
                         ? new Position(bucket, container.value(), VersionId.NULL.value(), true)
                         : new Position(bucket, container.value(), page.getLast().generation().key().value(), false)));
+    }
+
+    private Page page(RecallJob job, ContainerEntry bucket, List<Candidate> versions, Optional<Position> next)
+            throws ObjectStoreException {
+        RecallSelection selection = job.selection();
+        List<Candidate> meant = versions.stream().filter(version -> isMeant(selection, version)).toList();
+        Set<VersionId> unreadable = new HashSet<>(readability.localFaults(bucket.ref(),
+                meant.stream().filter(version -> version.target().isEmpty()).toList()).keySet());
+        Map<ContainerRef, List<Found>> segments = new HashMap<>();
+        Set<Generation> seen = new HashSet<>();
+        for (Candidate version : meant) {
+            try {
+                Segments.Content content = readability.segments().content(bucket, version.generation());
+                content.objects().forEach((home, objects) -> objects.stream()
+                        .filter(object -> object.tieredTo().isPresent() && seen.add(object.generation()))
+                        .filter(object -> !(selection.bucket().orElse(home).equals(home) && isMeant(selection, object)))
+                        .forEach(object -> segments.computeIfAbsent(home.ref(), _ -> new ArrayList<>())
+                                .add(found(object))));
+                if (!content.missing().isEmpty()) {
+                    unreadable.add(version.generation().version());
+                }
+            } catch (ObjectStoreException e) {
+                // A tiered manifest is recalled first, and the next round finds its segments.
+                if (version.tieredTo().isEmpty()) {
+                    if (e instanceof ObjectStoreException.Unavailable) {
+                        throw e;
+                    }
+                    unreadable.add(version.generation().version());
+                }
+            }
+        }
+        return new Page(Optional.of(bucket.ref()),
+                meant.stream().filter(object -> object.tieredTo().isPresent()).map(RecallWalk::found).toList(),
+                staying(job, versions), next, segments, unreadable.size());
     }
 
     private boolean keepsLocal(Policy.PolicyVersion version, Intent move, Facts facts, Instant now)
@@ -128,12 +194,8 @@ public final class RecallWalk {
                 .filter(then -> then instanceof Rule.Action.Tier || then instanceof Rule.Action.Expire).isEmpty();
     }
 
-    private static List<Found> found(RecallSelection selection, List<Candidate> page) {
-        return page.stream()
-                .filter(object -> object.tieredTo().isPresent() && isMeant(selection, object))
-                .map(object -> new Found(object.generation(), object.target().orElseThrow(), object.local(),
-                        object.stays()))
-                .toList();
+    private static Found found(Candidate object) {
+        return new Found(object.generation(), object.target().orElseThrow(), object.local(), object.stays());
     }
 
     private static List<Generation> staying(RecallJob job, List<Candidate> page) {

@@ -7,6 +7,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -105,14 +106,19 @@ public final class RequestedRecalls {
     }
 
     private long each(RecallJob job, Visitor visitor) throws ObjectStoreException {
-        if (job.selection().bucket().isPresent()) {
-            return each(job, job.selection().bucket().get().ref(), visitor);
-        }
-        long met = 0;
+        Optional<ContainerRef> selected = job.selection().bucket().map(ContainerEntry::ref);
+        long met = selected.isPresent() ? each(job, selected.get(), visitor) : 0;
         List<ContainerRef> page = transitions.containersWithOpenIntents(Optional.empty(), PAGE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
-                met += each(job, container, visitor);
+                // Segments may be in any bucket. The job's next round finds those that are passed over here.
+                try {
+                    met += selected.equals(Optional.of(container)) ? 0 : each(job, container, visitor);
+                } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
+                    if (selected.isEmpty()) {
+                        throw e;
+                    }
+                }
             }
             page = transitions.containersWithOpenIntents(Optional.of(page.getLast()), PAGE);
         }

@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -369,6 +370,22 @@ public final class TargetWatch {
      */
     public boolean hasMissed(String target, CloudKey key) {
         return copies.getOrDefault(target, Set.of()).contains(key);
+    }
+
+    /** The objects that reads have found missing or replaced, by target. */
+    public Map<String, Set<CloudKey>> failedReads() {
+        return missing.keySet().stream().collect(Collectors.groupingBy(Missed::target,
+                Collectors.mapping(missed -> missed.ref().key(), Collectors.toSet())));
+    }
+
+    /** An audit has read the object, so earlier reads say nothing about it any more. */
+    public void verified(String target, CloudKey key) {
+        for (Missed missed : List.copyOf(missing.keySet())) {
+            if (missed.target().equals(target) && missed.ref().key().equals(key)) {
+                missing.remove(missed);
+                alarms.clear(alarm(missed));
+            }
+        }
     }
 
     /** An audit has proven the copies in a target, or tells itself what is wrong with them. */

@@ -40,6 +40,7 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Encryption;
 import io.spillway.cluster.api.object.FileOperations;
 import io.spillway.cluster.api.object.KeyRights;
+import io.spillway.cluster.api.object.LargeObjects;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectRef;
@@ -280,7 +281,8 @@ public final class TestNode implements AutoCloseable {
         var view = TestPorts.directory(cluster, damaged, large, reads);
         var ports = new TieringPorts(view,
                 new TieringPorts.Store(((ClusterObjectStore) cluster.store()).storedBytes(), cluster.localChunks(),
-                        new LocalPool(() -> room, Duration.ofHours(1), () -> overhead), () -> clients),
+                        new LocalPool(() -> room, Duration.ofHours(1), () -> overhead), () -> clients,
+                        LargeObjects.NONE, Set::of),
                 new All(List.of(target, other, Target.pair(target, other, pair), third,
                         Target.pair(other, third, otherPair)), emptied, alone),
                 new OnePolicy(), (site, bucket, versions, read) -> sites.look(site, bucket, versions, read),

@@ -121,7 +121,7 @@ abstract class ProtectedScenario extends RestoreScenario {
     }
 
     RollbackJobs rollbacks() {
-        return new RollbackJobs(history(), node.directory().candidates(), node.cluster().localChunks(),
+        return new RollbackJobs(history(), node.directory().candidates(), node.engine().readability(),
                 node.cluster().rewrites()::copyOnTop, node.engine().protector().copies(), node.directory().levels(),
                 new JobRunner.Host(node.directory().texts(), () -> true, clock), new Random());
     }

@@ -16,6 +16,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.restore.Rebuilt;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.protect.CopyJobs;
 import io.spillway.tier.protect.ProtectionAlarms;
@@ -90,7 +91,8 @@ class ProtectionTest extends ProtectedScenario {
         Files.delete(files("target", ".pack.object").getFirst());
         var _ = node.engine().auditor().ask("cold").orElseThrow();
         node.engine().auditor().look();
-        assertThat(node.engine().auditor().lost(Optional.empty()).objects()).extracting(lost -> lost.key().value())
+        assertThat(new LostVersions(node.engine().readability()).page(Optional.empty()).versions())
+                .extracting(lost -> lost.version().key().value())
                 .containsExactly("k");
     }
 
@@ -334,8 +336,12 @@ class ProtectionTest extends ProtectedScenario {
                 .containsExactly(new History.Amount(1, LARGE), new History.Amount(0, 0));
 
         int calls = requests.get();
+        faults.onOpen((_, _, _) -> {
+            throw new AssertionError("a rollback downloads nothing");
+        });
         rollBack(good);
-        assertThat(requests.get()).isEqualTo(calls);
+        faults.none();
+        assertThat(requests.get()).as("the plan and the rollback each ask for the pack").isEqualTo(calls + 2);
         assertThat(node.read("k")).isEqualTo(bytes(1, LARGE));
     }
 

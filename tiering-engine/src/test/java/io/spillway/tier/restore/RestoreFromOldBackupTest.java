@@ -10,6 +10,7 @@ import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.Figure;
+import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.FaultyCloud;
@@ -96,8 +97,8 @@ class RestoreFromOldBackupTest extends RestoreScenario {
 
             assertThat(packs(node)).as("it has the only copies").containsExactly(newPack);
             assertThat(audit.examples()).containsEntry(Figure.UNOWNED, newPack);
-            assertThat(node.engine().auditor().lost(Optional.empty()).objects())
-                    .extracting(lost -> lost.key().value()).isEqualTo(LIVING);
+            assertThat(new LostVersions(node.engine().readability()).page(Optional.empty()).versions())
+                    .extracting(lost -> lost.version().key().value()).isEqualTo(LIVING);
             assertThat(node.list()).isEqualTo(LIVING);
         }
     }

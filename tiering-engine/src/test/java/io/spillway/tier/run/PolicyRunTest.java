@@ -19,6 +19,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
@@ -26,6 +27,7 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.RuleCount;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
@@ -77,6 +79,22 @@ class PolicyRunTest {
 
     /** The directory that leaves nothing out. */
     private record Unfiltered(Candidates directory) implements Candidates {
+        @Override
+        public List<ContainerEntry> deleted() {
+            return directory.deleted();
+        }
+
+        @Override
+        public Optional<ObjectStat> stat(ContainerEntry container, Generation version) throws ObjectStoreException {
+            return directory.stat(container, version);
+        }
+
+        @Override
+        public List<Candidate> manifests(ContainerRef container, String prefix, Optional<ObjectKey> after,
+                Optional<Instant> changedSince) throws ObjectStoreException {
+            return directory.manifests(container, prefix, after, changedSince);
+        }
+
         @Override
         public List<Outlines> outlinesWithMetadata(ContainerRef container) throws ObjectStoreException {
             return directory.outlinesWithMetadata(container);

@@ -156,6 +156,7 @@ public final class TargetKeys implements EncryptionKeys {
      * whoever restores from there wants to read. Copies of destroyed keys go, and those for a former recovery key once the
      * new one is confirmed.
      */
+    @Override
     public void bringAll() throws CloudException, IOException {
         Optional<AccountKeys.Recovery> recovery = keys.wrapping();
         if (recovery.isEmpty()) {

@@ -5,10 +5,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.ClusterConfiguration.Storage;
 import io.spillway.cluster.api.change.ContainerRef;
@@ -28,6 +31,7 @@ import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.price.Tariff.Recall;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.evidence.Segments;
 import io.spillway.tier.recall.RecallJob;
 import io.spillway.tier.recall.RecallJob.Amount;
 import io.spillway.tier.recall.RecallJobs;
@@ -94,6 +98,46 @@ public final class Recalls {
             throw new ObjectStoreException.NoSuchKey(bucket, key);
         }
         return answer;
+    }
+
+    /**
+     * The outcome for an object with its segments.
+     *
+     * @param failure why the last recall of one of them was given up
+     */
+    public record Whole(Answer answer, Optional<String> failure) {}
+
+    /** Asks for an object and, if it is a Swift large object, for its segments. The least advanced of them decides. */
+    public Whole recallWhole(ContainerName bucket, ObjectKey key, Optional<Instant> wanted, String requestId,
+            Speed speed) throws ObjectStoreException {
+        Optional<String> failure = failure(bucket, key);
+        Set<Answer> answers = EnumSet.of(recall(bucket, key, wanted, requestId, speed));
+        ContainerEntry entry = bucket(bucket);
+        Candidate manifest = candidates.current(entry.ref(), key)
+                .orElseThrow(() -> new ObjectStoreException.NoSuchKey(bucket, key));
+        Segments.Content content;
+        try {
+            content = engine.readability().segments().content(entry, manifest.generation());
+        } catch (ObjectStoreException e) {
+            if (answers.contains(Answer.LOCAL)) {
+                throw e;
+            }
+            // The manifest has to arrive first, so the caller must ask again.
+            return new Whole(answers.contains(Answer.LOST) ? Answer.LOST : Answer.BUSY, failure);
+        }
+        if (!content.missing().isEmpty()) {
+            throw new ObjectStoreException.Damaged("the segment " + content.missing().getFirst() + " of " + key
+                    + " was deleted or changed; roll its bucket back, or upload the object again");
+        }
+        for (Map.Entry<ContainerEntry, Set<Candidate>> home : content.objects().entrySet()) {
+            for (Candidate segment : home.getValue()) {
+                ObjectKey its = segment.generation().key();
+                failure = failure.isPresent() ? failure : failure(home.getKey().name(), its);
+                answers.add(recall(home.getKey().name(), its, wanted, requestId, speed));
+            }
+        }
+        return new Whole(Stream.of(Answer.LOST, Answer.BUSY, Answer.PLANNED).filter(answers::contains).findFirst()
+                .orElse(Answer.LOCAL), failure);
     }
 
     /** Why the object's last move was given up, if that was a recall. */

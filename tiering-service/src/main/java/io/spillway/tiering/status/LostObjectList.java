@@ -66,22 +66,11 @@ public final class LostObjectList implements LostObjects, AutoCloseable {
 
     /** Reports each object that the last restore lost. */
     static void read(RestoreLosses losses, LostObjects told) throws IOException {
-        long _ = read(losses, 0, Long.MAX_VALUE, told);
-    }
-
-    /** The same of the lines behind this number, at most so many. Answers how many there were. */
-    static long read(RestoreLosses losses, long behind, long most, LostObjects told) throws IOException {
-        long count = 0;
         try (BufferedReader lines = losses.readList()) {
-            for (long i = 0; i < behind && lines.readLine() != null; i++) {
-                // Passed over.
-            }
-            for (String text = lines.readLine(); text != null && count < most; text = lines.readLine()) {
-                count++;
+            for (String text = lines.readLine(); text != null; text = lines.readLine()) {
                 told.lost(parse(text));
             }
         }
-        return count;
     }
 
     @Override

@@ -27,7 +27,6 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
 import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
@@ -59,7 +58,7 @@ public final class TierStatistics {
     private static final Logger LOG = LoggerFactory.getLogger(TierStatistics.class);
     private static final int CONTAINERS = 100;
     private static final int COHORTS = 2000;
-    private static final int LINES = 2000;
+
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     /** A count is made again when it is this many times older than it took, and never sooner than this. */
     private static final int REST = 100;
@@ -276,20 +275,6 @@ public final class TierStatistics {
             LOG.warn("lost objects are not counted in full, since their list cannot be read: {}", e.toString());
         }
         return new Count(at, Duration.ofNanos(System.nanoTime() - begin), targets, buckets, shares, gone[0], lostBytes);
-    }
-
-    /**
-     * Tells of objects whose bytes went with a former node, out of the next lines of the list of the restore.
-     *
-     * @return the line behind which it goes on; empty at the end
-     */
-    public Optional<Long> lost(long behind, LostObjects told) throws IOException {
-        long read = LostObjectList.read(lost.list(), behind, LINES, object -> {
-            if (isLost(object)) {
-                told.lost(object);
-            }
-        });
-        return read < LINES ? Optional.empty() : Optional.of(behind + read);
     }
 
     /** Whether the bytes of a version, which may have expired, went with a former node. */

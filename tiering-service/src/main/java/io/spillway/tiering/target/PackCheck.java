@@ -13,7 +13,6 @@ import java.util.UUID;
 import java.util.stream.LongStream;
 
 import io.spillway.cloud.api.CloudException;
-import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
@@ -22,7 +21,9 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.evidence.PackEvidence;
 import io.spillway.tier.target.Target;
+
 /** Finds out whether the targets still have the packs that restored metadata points to. It lists each target once. For one thread. */
 public final class PackCheck {
     /** 200,000 packs, 3 TiB at their usual size: about a minute of listing, which a restore may cost. */
@@ -32,6 +33,7 @@ public final class PackCheck {
     /** By target, the sorted digests of what it lists. */
     private final Map<String, long[]> listed = new HashMap<>();
     private final Map<String, String> unchecked = new TreeMap<>();
+    private final Map<ContainerRef, String> unread = new HashMap<>();
 
     PackCheck(Map<String, Target> targets) {
         this.targets = targets;
@@ -45,13 +47,24 @@ public final class PackCheck {
             for (RemoteObjects.Held held : page) {
                 RemoteObject pack = held.object();
                 if (held.versions() > 0 && !lacking.contains(pack.target())
-                        && TargetRecords.members(pack.target()).stream().allMatch(member -> lacks(member, pack))) {
+                        && (held.proof().doubt().isPresent()
+                                || TargetRecords.members(pack.target()).stream()
+                                        .allMatch(member -> lacks(member, pack)))) {
                     lacking.add(pack.target());
+                }
+                if (held.versions() > 0
+                        && TargetRecords.members(pack.target()).stream().noneMatch(targets::containsKey)) {
+                    unread.put(bucket, pack.target());
                 }
             }
             page = objects.page(bucket, page.getLast().id(), RemoteObjects.PAGE);
         }
         return lacking;
+    }
+
+    /** By bucket, a target that holds some of its packs and that the restore could not read. */
+    public Map<ContainerRef, String> unread() {
+        return unread;
     }
 
     /** By target, why its packs were not checked. */
@@ -68,20 +81,10 @@ public final class PackCheck {
         Optional<ExactRef> ref = target.own(pack).filter(target::canRead).map(target::exact);
         try {
             return ref.isPresent() && Arrays.binarySearch(listing(target), digest(ref.get(), pack.length())) < 0
-            // The repair of a mirror writes a new generation.
-                    && isGone(target, pack.target().equals(name) ? ref.get().ref() : CloudRef.newest(ref.get().key()),
-                            pack.length());
+                    && !PackEvidence.isStored(target, pack);
         } catch (CloudException e) {
             unchecked.put(name, e.getMessage());
             return false;
-        }
-    }
-
-    private static boolean isGone(Target target, CloudRef ref, long length) throws CloudException {
-        try {
-            return target.store().recorded(ref).length() != length;
-        } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt _) {
-            return true;
         }
     }
 

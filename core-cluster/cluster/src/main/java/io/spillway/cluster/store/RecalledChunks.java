@@ -4,15 +4,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.RemoteChunks;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
@@ -49,7 +55,13 @@ public final class RecalledChunks implements LocalChunks {
     private final LocalNode node;
     private final Directory directory;
 
-    public RecalledChunks(LocalNode node) {
+    private final Supplier<Set<String>> damaged;
+    private final BooleanSupplier restoredWithLosses;
+
+    /** @param damaged the IDs of the versions whose last copy a scrub has found damaged */
+    public RecalledChunks(LocalNode node, Supplier<Set<String>> damaged, BooleanSupplier restoredWithLosses) {
+        this.damaged = damaged;
+        this.restoredWithLosses = restoredWithLosses;
         this.node = node;
         directory = node.directory();
     }
@@ -106,6 +118,37 @@ public final class RecalledChunks implements LocalChunks {
     @Override
     public Set<VolumeId> lostVolumes() {
         return node.conscience().lostVolumes();
+    }
+
+    @Override
+    public boolean mayHaveFaults() {
+        return !node.conscience().hasOneVolume() || !lostVolumes().isEmpty() || !damaged.get().isEmpty()
+                || restoredWithLosses.getAsBoolean();
+    }
+
+    @Override
+    public Map<VersionId, LocalChunks.Fault> faults(ContainerRef container, List<Generation> versions)
+            throws ObjectStoreException {
+        Map<VersionId, LocalChunks.Fault> faults = new HashMap<>();
+        Set<String> scrubbed = damaged.get();
+        for (List<Generation> page : versions.stream().gather(Gatherers.windowFixed(PAGE)).toList()) {
+            var rows = directory.only(container, page.stream().map(Generation::version).toList()).iterator();
+            for (Generation version : page) {
+                Optional<Metachunk> only = rows.next();
+                if (scrubbed.contains(version.version().value())) {
+                    faults.put(version.version(), LocalChunks.Fault.DAMAGED);
+                } else if (only.isPresent() ? isGone(only.get().location()) : any(container, version, this::isGone)) {
+                    faults.put(version.version(), LocalChunks.Fault.GONE);
+                }
+            }
+        }
+        return faults;
+    }
+
+    private boolean isGone(Location location) {
+        Location near = location instanceof Location.Both both ? both.near() : location;
+        return node.conscience().isLost(near)
+                || (near instanceof Location.Local(var replicas) && node.conscience().areAllLost(replicas));
     }
 
     private boolean any(ContainerRef container, Generation generation, Predicate<Location> test)

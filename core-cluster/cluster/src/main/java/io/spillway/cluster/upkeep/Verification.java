@@ -210,7 +210,7 @@ public final class Verification {
     }
 
     /** The versions and parts that it is of. */
-    static Set<String> damagedOwners(SharedState directory) {
+    public static Set<String> damagedOwners(SharedState directory) {
         return directory.texts().all(SETTINGS).keySet().stream()
                 .map(name -> name.substring(SETTINGS.length()).split("/", 3)[1]).collect(Collectors.toSet());
     }
@@ -312,7 +312,8 @@ public final class Verification {
                     tell(container, copies.owner(), copies.index(), (why instanceof ChunkException.VolumeFailed
                             ? "has %d bytes on volume %s that cannot be read, and there is no other copy; look at that disk."
                                     + " The next run of verify tries again"
-                            : "has lost %d bytes on volume %s, and there is no other copy; put the object again, or delete it")
+                            : "has lost %d bytes on volume %s, and there is no other copy; put the object again, or delete it."
+                                    + " If the bucket has a history, this alarm lasts until the damaged version leaves it")
                             .formatted(copies.length(), copy.volume()));
                 } else {
                     refetch(container, copies.owner());

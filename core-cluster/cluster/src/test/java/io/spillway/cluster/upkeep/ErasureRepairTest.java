@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
@@ -16,7 +17,10 @@ import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.view.FaultTolerance;
 import io.spillway.cluster.chunk.ChunkDescription;
@@ -49,7 +53,11 @@ class ErasureRepairTest extends ManyVolumes {
     }
 
     private List<String> lost() throws Exception {
-        return new LostVersions(node.directory(), node.conscience()).page(Optional.empty()).versions().stream()
+        ContainerRef bucket = node.directory().candidates().containers(Optional.empty(), 1).getFirst().ref();
+        List<Generation> all = node.directory().candidates().page(bucket, CandidateFilter.ALL, Optional.empty(), 1000)
+                .stream().map(Candidate::generation).toList();
+        var faults = node.localChunks().faults(bucket, all);
+        return all.stream().filter(version -> faults.containsKey(version.version()))
                 .map(version -> version.key().value()).toList();
     }
 

@@ -48,7 +48,9 @@ import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.chunk.ChunkDescription;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.conscience.Mark;
@@ -491,11 +493,15 @@ class MendingTest {
         node.mark(away.volume().toString(), Optional.of(new Mark.Lost()));
         node.repair().runIfDue();
         assertThat(node.repair().progress().counts()).containsEntry(Repair.LOST, there);
-        LostVersions.Page lost = new LostVersions(node.directory(), node.conscience()).page(Optional.empty());
-        assertThat(lost.versions()).hasSize((int) there).allSatisfy(version -> {
-            assertThat(version.size()).isEqualTo(BODY.length);
-            assertThatThrownBy(() -> read(version.key().value())).isInstanceOf(ObjectStoreException.class);
-        });
+        ContainerRef bucket = node.directory().candidates().containers(Optional.empty(), 1).getFirst().ref();
+        List<Generation> all = node.directory().candidates().page(bucket, CandidateFilter.ALL, Optional.empty(), 1000)
+                .stream().map(Candidate::generation).toList();
+        var faults = node.localChunks().faults(bucket, all);
+        assertThat(all).filteredOn(version -> faults.containsKey(version.version())).hasSize((int) there)
+                .allSatisfy(version -> {
+                    assertThat(version.length()).isEqualTo(BODY.length);
+                    assertThatThrownBy(() -> read(version.key().value())).isInstanceOf(ObjectStoreException.class);
+                });
     }
 
     @Test

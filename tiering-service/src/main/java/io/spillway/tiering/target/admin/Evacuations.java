@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.text.Plural;
@@ -19,6 +18,8 @@ import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.price.Tariff.Stock;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.evidence.DeletedHistory;
+import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.target.Targets.Evacuation;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.policy.PolicyRegistry;
@@ -27,7 +28,7 @@ import io.spillway.tiering.status.ObjectHistory.Cost;
 /** Emptying a target into another one: what it takes, and how far it is. */
 public record Evacuations(TargetAdministration targets, PolicyRegistry policies, Candidates candidates,
         RemoteObjects objects, TieringEngine engine) {
-    private static final int PAGE = 1000;
+
     /** Each damaged object may have an alarm of its own, and the status shows all. */
     private static final int REASONS = 10;
 
@@ -42,9 +43,11 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
      * @param policies in force that have a rule for it, which moves nothing there meanwhile
      * @param waits why some or all of it does not move now, for people
      * @param arriving objects that were on their way there when the evacuation began
+     * @param stranded the part of {@code left} that is in the histories of deleted buckets, and does not move
      */
     public record Look(String target, Optional<Evacuation> evacuation, Amount left, Optional<Archived> archived,
-            Optional<Cost> cost, boolean decrypts, List<String> policies, List<String> waits, long arriving) {
+            Optional<Cost> cost, boolean decrypts, List<String> policies, List<String> waits, long arriving,
+            long stranded) {
         public boolean isEmpty() {
             return left.objects() + arriving == 0;
         }
@@ -78,42 +81,38 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         Amount left = Amount.NOTHING;
         Amount archived = Amount.NOTHING;
         long inBoth = 0;
-        long shredded = 0;
-        List<ContainerEntry> page = candidates.containers(Optional.empty(), PAGE);
-        while (!page.isEmpty()) {
-            for (ContainerEntry container : page) {
-                for (Map.Entry<String, Amount> there : objects.byTarget(container.ref()).entrySet()) {
-                    List<String> members = TargetRecords.members(there.getKey());
-                    if (members.contains(target)) {
-                        left = left.plus(there.getValue());
-                        archived = archived.plus(
-                                members.stream().allMatch(targets::isArchive) ? there.getValue() : Amount.NOTHING);
-                        inBoth += to.filter(members::contains).isPresent() ? there.getValue().objects() : 0;
-                    }
+        List<ContainerEntry> buckets = KeptVersions.liveBuckets(candidates);
+        for (ContainerEntry container : buckets) {
+            for (Map.Entry<String, Amount> there : objects.byTarget(container.ref()).entrySet()) {
+                List<String> members = TargetRecords.members(there.getKey());
+                if (members.contains(target)) {
+                    left = left.plus(there.getValue());
+                    archived = archived.plus(
+                            members.stream().allMatch(targets::isArchive) ? there.getValue() : Amount.NOTHING);
+                    inBoth += to.filter(members::contains).isPresent() ? there.getValue().objects() : 0;
                 }
             }
-            shredded += evacuation.isPresent() ? shredded(page, target) : 0;
-            Optional<ContainerName> last = Optional.of(page.getLast().name());
-            page = candidates.containers(last, PAGE);
         }
+        List<DeletedHistory> frozen = DeletedHistory.in(target, candidates, objects);
+        Amount stranded = frozen.stream().map(DeletedHistory::amount).reduce(Amount.NOTHING, Amount::plus);
         if (inBoth > 0) {
             throw new TierException("target " + target + " cannot be emptied into target " + to.orElseThrow() + ": "
                     + inBoth
                     + " objects have a copy in each of the two. Name a third target, or let their rule name one of"
                     + " the two alone");
         }
-        Amount all = left;
-        long unreadable = shredded;
+        Amount all = left.plus(stranded);
+        long unreadable = evacuation.isPresent() ? shredded(buckets, target) : 0;
         Optional<Archived> restores = archived(target, archived);
-        return new Look(target, evacuation, left, restores, other.flatMap(name -> cost(target, name, all)),
+        return new Look(target, evacuation, all, restores, other.flatMap(name -> cost(target, name, all)),
                 targets.encrypts(target) && other.filter(name -> !targets.encrypts(name)).isPresent(),
                 policies.movingTo(target), evacuation.filter(wanted -> !wanted.paused() && all.objects() > 0)
-                        .map(wanted -> waits(target, wanted.to(), restores, unreadable))
+                        .map(wanted -> waits(target, wanted.to(), restores, unreadable, frozen))
                         .orElse(arriving == 0
                                 ? List.of()
                                 : List.of(Plural.count(arriving, "object", "is", "are") + " still being uploaded to "
                                         + target)),
-                arriving);
+                arriving, stranded.objects());
     }
 
     private long shredded(List<ContainerEntry> containers, String target) throws ObjectStoreException {
@@ -127,8 +126,9 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
     }
 
     /** Asks no target, since one may hang. */
-    private List<String> waits(String from, String to, Optional<Archived> archived, long shredded) {
-        List<String> waits = new ArrayList<>();
+    private List<String> waits(String from, String to, Optional<Archived> archived, long shredded,
+            List<DeletedHistory> frozen) {
+        List<String> waits = new ArrayList<>(frozen.stream().limit(REASONS).map(DeletedHistory::describe).toList());
         if (shredded > 0) {
             waits.add(
                     Plural.count(shredded, "object")

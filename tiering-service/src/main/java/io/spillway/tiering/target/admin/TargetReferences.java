@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -28,6 +27,8 @@ import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.tier.evidence.DeletedHistory;
+import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.target.Targets;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.policy.PolicyRegistry;
@@ -68,32 +69,28 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         long objects = 0;
         long paired = 0;
         long moves = 0;
-        List<Candidates.ContainerEntry> page = candidates.containers(Optional.empty(), PAGE);
-        while (!page.isEmpty()) {
-            for (Candidates.ContainerEntry container : page) {
-                Map<String, Amount> stored;
-                try {
-                    stored = remote.byTarget(container.ref());
-                } catch (ObjectStoreException.Damaged e) {
-                    // A salvage reads the targets of the bucket's namespace, and the backups in those of the default one.
-                    if ((container.name().namespace().contains(target) || NamespaceName.DEFAULT.contains(target))
-                            && !(targetIsLost && e.isLostBucket())) {
-                        throw e;
-                    }
-                    continue;
+        for (Candidates.ContainerEntry container : KeptVersions.liveBuckets(candidates)) {
+            Map<String, Amount> stored;
+            try {
+                stored = remote.byTarget(container.ref());
+            } catch (ObjectStoreException.Damaged e) {
+                // A salvage reads the targets of the bucket's namespace, and the backups in those of the default one.
+                if ((container.name().namespace().contains(target) || NamespaceName.DEFAULT.contains(target))
+                        && !(targetIsLost && e.isLostBucket())) {
+                    throw e;
                 }
-                for (Map.Entry<String, Amount> there : stored.entrySet()) {
-                    if (there.getKey().equals(target)) {
-                        objects += there.getValue().objects();
-                    } else if (isIn(there.getKey(), target)) {
-                        paired += there.getValue().objects();
-                    }
-                }
-                moves += moves(container.ref(), target);
+                continue;
             }
-            Optional<ContainerName> last = Optional.of(page.getLast().name());
-            page = candidates.containers(last, PAGE);
+            for (Map.Entry<String, Amount> there : stored.entrySet()) {
+                if (there.getKey().equals(target)) {
+                    objects += there.getValue().objects();
+                } else if (isIn(there.getKey(), target)) {
+                    paired += there.getValue().objects();
+                }
+            }
+            moves += moves(container.ref(), target);
         }
+        DeletedHistory.in(target, candidates, remote).forEach(history -> uses.add(history.describe()));
         if (objects > 0) {
             uses.add(Plural.count(objects, "object", "is", "are")
                     + " stored there (move them with: spillway target evacuate " + target
@@ -128,21 +125,18 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     /** Some of the remote objects that versions need in a target. */
     List<RemoteObject> sample(String target) throws ObjectStoreException {
         List<RemoteObject> found = new ArrayList<>();
-        for (var page = candidates.containers(Optional.empty(), PAGE); !page.isEmpty(); page = candidates
-                .containers(Optional.of(page.getLast().name()), PAGE)) {
-            for (Candidates.ContainerEntry container : page) {
-                try {
-                    for (var held = remote.page(container.ref(), 0, PAGE); !held.isEmpty(); held = remote
-                            .page(container.ref(), held.getLast().id(), PAGE)) {
-                        held.stream().filter(each -> each.versions() > 0 && isIn(each.object().target(), target))
-                                .forEach(each -> found.add(each.object()));
-                        if (found.size() >= SAMPLE) {
-                            return found.subList(0, SAMPLE);
-                        }
+        for (Candidates.ContainerEntry container : KeptVersions.buckets(candidates)) {
+            try {
+                for (var held = remote.page(container.ref(), 0, PAGE); !held.isEmpty(); held = remote
+                        .page(container.ref(), held.getLast().id(), PAGE)) {
+                    held.stream().filter(each -> each.versions() > 0 && isIn(each.object().target(), target))
+                            .forEach(each -> found.add(each.object()));
+                    if (found.size() >= SAMPLE) {
+                        return found.subList(0, SAMPLE);
                     }
-                } catch (ObjectStoreException.Damaged _) {
-                    // Its salvage may need this very target.
                 }
+            } catch (ObjectStoreException.Damaged _) {
+                // Its salvage may need this very target.
             }
         }
         return found;

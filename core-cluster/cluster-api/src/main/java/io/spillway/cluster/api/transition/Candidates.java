@@ -16,6 +16,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -29,6 +30,20 @@ import io.spillway.policy.predicate.Predicate;
 public interface Candidates {
     /** Active containers of the namespace behind {@code after}, by name, at most {@code limit}. */
     List<ContainerEntry> containers(Optional<ContainerName> after, int limit) throws ObjectStoreException;
+
+    /** Deleted containers whose files still exist. They may have a history. */
+    List<ContainerEntry> deleted();
+
+    /** The ETag and attributes of a version, also of one that is set aside. */
+    Optional<ObjectStat> stat(ContainerEntry container, Generation version) throws ObjectStoreException;
+
+    /**
+     * The next current manifests of Swift large objects under a prefix, in key order. Only an empty page is the end.
+     *
+     * @param changedSince a {@link Standing#time}; without one, the attributes of all versions in the range are scanned
+     */
+    List<Candidate> manifests(ContainerRef container, String prefix, Optional<ObjectKey> after,
+            Optional<Instant> changedSince) throws ObjectStoreException;
 
     /** Whose container this is and what it is called, while it is active or draining. */
     Optional<ContainerEntry> container(ContainerRef ref) throws ObjectStoreException;

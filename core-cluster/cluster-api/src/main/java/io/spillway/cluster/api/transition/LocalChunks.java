@@ -2,11 +2,13 @@ package io.spillway.cluster.api.transition;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectSource;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -38,6 +40,20 @@ public interface LocalChunks {
 
     /** Whether some of the version's local bytes were on volumes that are lost, while a target has them. It reads no chunk. */
     boolean lacks(ContainerRef container, Generation generation) throws ObjectStoreException;
+
+    /** Why the volumes cannot serve a version. */
+    enum Fault {
+        /** Its volumes or its node are lost. */
+        GONE,
+        /** A scrub or a read has found its last copy damaged. */
+        DAMAGED
+    }
+
+    /** Whether {@link #faults} can find anything. It reads no bucket. */
+    boolean mayHaveFaults();
+
+    /** What is known against the local bytes of these versions, whether or not a target has them. It reads no chunk. */
+    Map<VersionId, Fault> faults(ContainerRef container, List<Generation> versions) throws ObjectStoreException;
 
     /** The volumes that were abandoned, or did not come with a restore. */
     Set<VolumeId> lostVolumes();

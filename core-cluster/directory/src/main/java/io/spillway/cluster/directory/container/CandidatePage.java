@@ -10,6 +10,8 @@ import java.util.Optional;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -23,7 +25,25 @@ final class CandidatePage {
 
     private static final String FORMER = "SELECT " + FormerTable.COLUMNS + ", i.id FROM former v" + INTENT;
 
+    /** The header that marks a manifest, which the encoded attributes contain verbatim. */
+    private static final byte[] MANIFEST = Ids.utf8(ObjectAttributes.NONE
+            .withSystem(ObjectFilters.MANIFEST, Optional.of("")).headers().keySet().iterator().next());
+    private static final int MANIFEST_PAGE = 200;
+
     private CandidatePage() {}
+
+    /** May include an object whose metadata merely quotes the header of a manifest. */
+    static List<Candidate> manifests(Database file, String prefix, Optional<ObjectKey> after, Optional<Instant> since) {
+        byte[] low = Ids.utf8(prefix);
+        List<Object> values = new ArrayList<>(List.of(after.map(key -> Ids.next(key.utf8())).orElse(low),
+                Ids.behind(low).orElse(KeyRange.BEHIND_ALL), MANIFEST, MANIFEST_PAGE));
+        since.ifPresent(time -> values.add(time.toEpochMilli()));
+        String range = since.isEmpty() ? "v.key>=?1 AND v.key<?2" : """
+                +v.key>=?1 AND +v.key<?2 AND v.key IN (SELECT key FROM version WHERE created>=?5
+                    UNION ALL SELECT key FROM version WHERE touched>=?5)""";
+        return select(file, "FROM version v CROSS JOIN attributes a ON a.version=v.version",
+                "WHERE " + range + " AND instr(a.value, ?3)>0 ORDER BY v.key LIMIT ?4", values);
+    }
 
     static List<Candidate> after(Database file, byte[] after, int limit) {
         return file.all(QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?", row -> read(file, row), after, limit);

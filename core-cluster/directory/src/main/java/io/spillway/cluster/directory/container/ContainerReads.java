@@ -277,4 +277,6 @@ public interface ContainerReads extends HistoryReads {
     List<Optional<Candidate>> candidates(List<ObjectKey> keys);
 
     ContainerSettings.Snapshot settings();
+
+    List<Candidate> manifests(String prefix, Optional<ObjectKey> after, Optional<Instant> changedSince);
 }

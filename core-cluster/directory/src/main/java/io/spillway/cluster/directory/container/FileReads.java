@@ -580,4 +580,9 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
                 header.followers > 0,
                 documents(), lifecycle());
     }
+
+    @Override
+    public List<Candidate> manifests(String prefix, Optional<ObjectKey> after, Optional<Instant> changedSince) {
+        return CandidatePage.manifests(file, prefix, after, changedSince);
+    }
 }

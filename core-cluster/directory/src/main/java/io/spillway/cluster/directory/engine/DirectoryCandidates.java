@@ -1,20 +1,26 @@
 package io.spillway.cluster.directory.engine;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.TieringCommand.NoteReview;
@@ -209,5 +215,29 @@ final class DirectoryCandidates implements Candidates {
     public List<Candidate> former(ContainerRef container, Optional<VersionId> after, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.former(after, limit));
+    }
+
+    @Override
+    public List<ContainerEntry> deleted() {
+        return Stream.iterate(router.namespace().unsettled(Optional.empty(), CONTAINERS), page -> !page.isEmpty(),
+                page -> router.namespace().unsettled(Optional.of(page.getLast().ref()), CONTAINERS))
+                .flatMap(List::stream).filter(entry -> entry.state() == ContainerEntries.ContainerEntry.State.DRAINING)
+                .sorted(Comparator.comparing(ContainerEntries.ContainerEntry::created).reversed())
+                .map(DirectoryCandidates::entry).toList();
+    }
+
+    @Override
+    public Optional<ObjectStat> stat(ContainerEntry container, Generation version) throws ObjectStoreException {
+        return router.read(container.ref(), reads -> reads.kept(version.key(), version.version()))
+                .map(found -> found.stat(container.name()));
+    }
+
+    @Override
+    public List<Candidate> manifests(ContainerRef container, String prefix, Optional<ObjectKey> after,
+            Optional<Instant> changedSince) throws ObjectStoreException {
+        // During a rolling upgrade, the leader of the bucket's group may not know this query.
+        return router.only().isEmpty() && !router.level().isAtLeast(FormatLevel.V26)
+                ? List.of()
+                : router.scan(container, reads -> reads.manifests(prefix, after, changedSince));
     }
 }

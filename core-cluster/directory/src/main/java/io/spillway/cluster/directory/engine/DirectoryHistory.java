@@ -2,11 +2,9 @@ package io.spillway.cluster.directory.engine;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.history.History;
@@ -16,7 +14,6 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
@@ -25,7 +22,6 @@ import io.spillway.cluster.directory.container.ContainerReads;
 
 /** History and protection, over the container files. */
 public final class DirectoryHistory implements History, ProtectionQueue {
-    private static final int PAGE = 500;
 
     private final DirectoryRouter router;
     private final ContainerCreation containers;
@@ -100,11 +96,7 @@ public final class DirectoryHistory implements History, ProtectionQueue {
 
     @Override
     public List<Candidates.ContainerEntry> deleted() {
-        return Stream.iterate(router.namespace().unsettled(Optional.empty(), PAGE), page -> !page.isEmpty(),
-                page -> router.namespace().unsettled(Optional.of(page.getLast().ref()), PAGE)).flatMap(List::stream)
-                .filter(entry -> entry.state() == ContainerEntry.State.DRAINING)
-                .sorted(Comparator.comparing(ContainerEntry::created).reversed())
-                .map(entry -> new Candidates.ContainerEntry(entry.ref(), entry.account(), entry.name())).toList();
+        return new DirectoryCandidates(router).deleted();
     }
 
     @Override

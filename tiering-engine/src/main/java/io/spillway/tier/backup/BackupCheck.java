@@ -1,0 +1,392 @@
+package io.spillway.tier.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.api.Checksum;
+import io.spillway.cloud.api.ChecksumCalculation;
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.CloudRemover;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.StoredSource;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.target.Target;
+import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.target.Targets;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies that a target still has the backups and wrapped keys that a restore needs, and replaces those that it lacks.
+ * The root's leader runs it hourly for each protecting target, and with every audit. The verdict is stored, so that a
+ * restart or a failover forgets no fault.
+ */
+public final class BackupCheck implements AutoCloseable {
+    public static final Duration EVERY = Duration.ofHours(1);
+    /** The circuit breaker spaces the retries further while the target is down. */
+    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final int PAGE = 200;
+    /** The verdict has to fit a log entry. More damaged backups count as all. */
+    private static final int MAX_NAMED = 100;
+    /** The backup of half a million objects. A larger file is trusted to have the checksum that its provider keeps. */
+    private static final long MAX_DOWNLOAD = 256 << 20;
+    private static final String ALL = "*";
+    private static final String NAMESPACE = "namespace";
+    private static final String KEYS = "keys";
+    private static final Logger LOG = LoggerFactory.getLogger(BackupCheck.class);
+
+    private final BackupMaker maker;
+    private final ContainerBackups containers;
+    private final Targets targets;
+    private final TargetCircuitBreaker breaker;
+    private final AlarmBook alarms;
+    private final KeptTexts texts;
+    private final ClusterId cluster;
+    private final InstantSource clock;
+    /** By the target's name. */
+    private final Map<String, Checker> checkers = new ConcurrentHashMap<>();
+
+    public BackupCheck(BackupMaker maker, ContainerBackups containers, Targets targets, TargetCircuitBreaker breaker,
+            AlarmBook alarms, KeptTexts texts, ClusterId cluster, InstantSource clock) {
+        this.maker = maker;
+        this.containers = containers;
+        this.targets = targets;
+        this.breaker = breaker;
+        this.alarms = alarms;
+        this.texts = texts;
+        this.cluster = cluster;
+        this.clock = clock;
+    }
+
+    /**
+     * The result of the last check.
+     *
+     * @param at when the last check began that the target answered
+     * @param unreachable why it has not answered since, or is not this node's
+     * @param damaged the references of the buckets whose backups are missing or damaged, and the shared folders that are
+     * @param fault describes that damage
+     */
+    public record Verdict(Optional<Instant> at, Optional<String> unreachable, Set<String> damaged, String fault) {
+        public Optional<String> faultOf(ContainerRef bucket) {
+            return Optional.of(fault)
+                    .filter(_ -> Stream.of(bucket.value(), NAMESPACE, KEYS, ALL).anyMatch(damaged::contains));
+        }
+
+        public Optional<String> problem() {
+            return unreachable.or(() -> Optional.of(fault).filter(_ -> !damaged.isEmpty()));
+        }
+    }
+
+    private static String row(String target) {
+        return "audit/" + target + " backups/verdict";
+    }
+
+    public Verdict verdict(Target target) {
+        return texts.find(row(target.name())).map(text -> text.split("\n", -1))
+                .filter(lines -> lines[0].equals(target.fingerprint()))
+                .map(lines -> new Verdict(nonEmpty(lines[1]).map(Instant::parse), nonEmpty(lines[2]),
+                        nonEmpty(lines[3]).map(words -> Set.of(words.split(" "))).orElse(Set.of()), lines[4]))
+                .orElse(new Verdict(Optional.empty(), Optional.empty(), Set.of(), ""));
+    }
+
+    private static Optional<String> nonEmpty(String text) {
+        return Optional.of(text).filter(_ -> !text.isEmpty());
+    }
+
+    private void store(Target target, Verdict verdict) throws ObjectStoreException {
+        texts.keep(row(target.name()), Stream.of(target.fingerprint(), verdict.at.map(Instant::toString).orElse(""),
+                verdict.unreachable.orElse(""),
+                verdict.damaged.size() > MAX_NAMED ? ALL : String.join(" ", verdict.damaged), verdict.fault)
+                .map(line -> line.replace('\n', ' ')).collect(Collectors.joining("\n")));
+    }
+
+    /** Withdraws the claims that rest on a target, until a check passes. */
+    public void noteUnreachable(Target target, CloudException why) throws ObjectStoreException {
+        Verdict last = verdict(target);
+        store(target, new Verdict(last.at,
+                Optional.of("target " + target.name() + " failed its last check: " + why.getMessage()), last.damaged,
+                last.fault));
+    }
+
+    /** Starts the checks that are due. Each has its own thread, since a target may hang. */
+    public void startDue(Set<String> protecting) {
+        List<String> names = targets.names();
+        for (String name : checkers.keySet()) {
+            if (!names.contains(name)) {
+                checkers.remove(name);
+                alarms.clear(missingSubject(name));
+                alarms.clear(replacedSubject(name));
+            }
+        }
+        for (String name : names) {
+            if (protecting.contains(name) || texts.find(row(name)).isPresent()) {
+                targets.find(name).ifPresent(target -> checker(target).startIfDue(target, protecting.contains(name)));
+            }
+        }
+    }
+
+    /** Checks in this thread, by listings alone. The scheduled backups compare checksums every day. */
+    public void list(Target target) throws ObjectStoreException, CloudException {
+        Set<String> suspects = verdict(target).damaged;
+        checker(target).check(target, folder -> suspects.contains(folder) || suspects.contains(ALL));
+    }
+
+    /** Checks in this thread, and also compares the checksum of each file. */
+    public void audit(Target target) throws ObjectStoreException, CloudException {
+        alarms.clear(replacedSubject(target.name()));
+        checker(target).check(target, _ -> true);
+    }
+
+    /** Puts the audit's stored findings into the target, where a restore reads them. */
+    public void publishFindings(Target target) {
+        try {
+            var _ = maker.backUpNamespace(target);
+        } catch (CloudException | IOException | ObjectStoreException e) {
+            LOG.warn("The audit's findings reach target {} with its next backup: {}", target.name(), e.getMessage());
+        }
+    }
+
+    private Checker checker(Target target) {
+        return checkers.computeIfAbsent(target.name(), _ -> new Checker());
+    }
+
+    private static String missingSubject(String target) {
+        return "backups missing in target " + target;
+    }
+
+    private static String replacedSubject(String target) {
+        return "backups replaced in target " + target;
+    }
+
+    /** The checks of one target, one at a time. */
+    private final class Checker {
+        private volatile Optional<Thread> thread = Optional.empty();
+        private volatile Instant started = Instant.EPOCH;
+        private volatile boolean unfinished;
+        /** The wrapped keys as the target listed them when they were last verified. */
+        private Optional<List<Listing.Item>> keys = Optional.empty();
+
+        void startIfDue(Target target, boolean protects) {
+            Verdict last = verdict(target);
+            boolean failing = unfinished || last.problem().isPresent()
+                    || (protects && breaker.outage(targets, target.name()).isPresent());
+            Instant now = clock.instant();
+            if ((protects || failing) && thread.filter(Thread::isAlive).isEmpty()
+                    && Duration.between(started, now).abs().compareTo(failing ? RETRY : EVERY) >= 0) {
+                started = now;
+                unfinished = false;
+                thread = Optional.of(Thread.ofPlatform().daemon().name("backup-check-" + target.name())
+                        .start(() -> run(target)));
+            }
+        }
+
+        private void run(Target target) {
+            try {
+                try {
+                    if (breaker.admits(target)) {
+                        list(target);
+                        return;
+                    }
+                } catch (CloudException e) {
+                    breaker.failed(target, e);
+                    noteUnreachable(target, e);
+                }
+            } catch (ObjectStoreException | RuntimeException e) {
+                LOG.warn("The check of the backups in target {} is retried: {}", target.name(), e.toString());
+            }
+            unfinished = true;
+        }
+
+        /** @param deep selects the folders whose checksums are compared too */
+        synchronized void check(Target target, Predicate<String> deep) throws ObjectStoreException, CloudException {
+            Optional<Instant> begun = Optional.of(clock.instant());
+            target.ownership().prove();
+            Set<String> damaged = findDamage(target, deep);
+            String fault = "backups or keys are missing or damaged in target " + target.name();
+            if (!damaged.isEmpty()) {
+                store(target, new Verdict(begun, Optional.empty(), damaged, fault + ", and are being replaced"));
+            }
+            if (deep.test(KEYS) || !keys.equals(Optional.of(listKeys(target)))) {
+                damaged.add(KEYS);
+            }
+            String cause = "";
+            for (String folder : List.copyOf(damaged)) {
+                try {
+                    repair(target, folder);
+                    damaged.remove(folder);
+                } catch (IOException | ObjectStoreException e) {
+                    cause = String.valueOf(e.getMessage());
+                } catch (CloudException e) {
+                    breaker.failed(target, e);
+                    cause = String.valueOf(e.getMessage());
+                    break;
+                }
+            }
+            store(target, new Verdict(begun, Optional.empty(), damaged,
+                    damaged.isEmpty() ? "" : fault + ", and cannot be replaced: " + cause));
+            if (damaged.isEmpty()) {
+                alarms.clear(missingSubject(target.name()));
+            } else {
+                alarms.raise(missingSubject(target.name()), "cannot be replaced, so a restore would fail: " + cause);
+            }
+        }
+
+        private void repair(Target target, String folder) throws CloudException, IOException, ObjectStoreException {
+            switch (folder) {
+                case KEYS -> {
+                    target.keys().bringAll();
+                    keys = Optional.of(listKeys(target));
+                }
+                case NAMESPACE -> {
+                    var _ = maker.backUpNamespace(target);
+                }
+                default -> {
+                    var bucket = new ContainerRef(folder);
+                    maker.replace(bucket, target);
+                    if (!hasBackup(target, bucket, _ -> true)) {
+                        throw new IOException("the new backup of bucket " + maker.name(bucket) + " is not intact");
+                    }
+                    alarms.raise(replacedSubject(target.name()), "the backup of bucket " + maker.name(bucket)
+                            + " was missing or damaged, and was made again. Find out what changes the target, then run:"
+                            + " spillway target audit " + target.name());
+                }
+            }
+        }
+    }
+
+    private List<Listing.Item> listKeys(Target target) throws CloudException {
+        return target.store().listAll(cluster + "/" + KEYS + "/", CloudRemover.MAX_DELETES);
+    }
+
+    private Set<String> findDamage(Target target, Predicate<String> deep) throws ObjectStoreException, CloudException {
+        Set<String> damaged = new LinkedHashSet<>();
+        BackupListing listing = maker.listing(target);
+        boolean any = false;
+        List<ContainerRef> page = containers.containers(Optional.empty(), PAGE);
+        for (; !page.isEmpty(); page = containers.containers(Optional.of(page.getLast()), PAGE)) {
+            for (ContainerRef bucket : page) {
+                try {
+                    Optional<RemoteObject> recorded = recorded(target, bucket);
+                    any |= recorded.isPresent();
+                    // The shared listing may be older than the record, so it alone condemns no backup.
+                    if (recorded.isPresent()
+                            && !isIntact(target, chain(target, recorded.get(), listing.advanceTo(bucket)),
+                                    deep.test(bucket.value()))
+                            && !hasBackup(target, bucket, deep)) {
+                        damaged.add(bucket.value());
+                    }
+                } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
+                    LOG.debug("The backup of bucket {} keeps its last verdict: {}", bucket, e.getMessage());
+                    if (verdict(target).damaged.contains(bucket.value())) {
+                        damaged.add(bucket.value());
+                    }
+                }
+            }
+        }
+        if (any && !hasNamespace(target, deep.test(NAMESPACE))) {
+            damaged.add(NAMESPACE);
+        }
+        return damaged;
+    }
+
+    /** A restored bucket may still name the backup of a former owner, which is in another folder. */
+    private Optional<RemoteObject> recorded(Target target, ContainerRef bucket) throws ObjectStoreException {
+        return maker.recorded(bucket, target).map(ContainerBackups.Recorded::object);
+    }
+
+    private boolean hasBackup(Target target, ContainerRef bucket, Predicate<String> deep)
+            throws ObjectStoreException, CloudException {
+        // A round may replace and prune the recorded backup during one look, but hardly during two.
+        for (int attempt = 0; attempt < 2; attempt++) {
+            Optional<RemoteObject> recorded = recorded(target, bucket);
+            Optional<String> folder = recorded.flatMap(found -> BackupKeys.folderOf(target.exact(found).key(), bucket));
+            if (folder.isEmpty() || isIntact(target,
+                    chain(target, recorded.orElseThrow(), StoredBackups.in(target.store(), folder.get())),
+                    deep.test(bucket.value()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The directory does not record the namespace's backups, so the newest counts, unless this node made a newer one. */
+    private boolean hasNamespace(Target target, boolean deep) throws CloudException {
+        Optional<RemoteObject> own = maker.lastNamespaceBackup(target);
+        StoredBackups stored = StoredBackups.in(target.store(), BackupKeys.namespaceFolder(cluster));
+        Optional<StoredBackups.Entry> newest = stored.newest();
+        return newest.isPresent() && isIntact(target,
+                own.filter(made -> nameOf(made).compareTo(newest.get().name()) >= 0)
+                        .map(made -> chain(target, made, stored)).orElse(List.of(newest.get())),
+                deep);
+    }
+
+    /** The files that a restore of the backup reads; none if one is missing, or the backup was overwritten. */
+    private static List<StoredBackups.Entry> chain(Target target, RemoteObject backup, StoredBackups stored) {
+        List<StoredBackups.Entry> chain = stored.chain(nameOf(backup));
+        return !chain.isEmpty() && chain.getLast().length() == backup.length() && stored.all().stream()
+                .anyMatch(entry -> entry.ref().equals(target.exact(backup))) ? chain : List.of();
+    }
+
+    private static BackupName nameOf(RemoteObject backup) {
+        return BackupName.of(new CloudKey(backup.key())).orElseThrow();
+    }
+
+    private static boolean isIntact(Target target, List<StoredBackups.Entry> chain, boolean deep)
+            throws CloudException {
+        try {
+            for (StoredBackups.Entry file : deep ? chain : List.<StoredBackups.Entry>of()) {
+                if (!hasItsChecksum(target, file)) {
+                    return false;
+                }
+            }
+            return !chain.isEmpty();
+        } catch (CloudException.Corrupt | CloudException.NotFound | CloudException.PreconditionFailed
+                | CloudException.Archived _) {
+            return false;
+        }
+    }
+
+    /** A folder reads the file for a stat. A cloud only repeats the checksum of the upload, so the file is downloaded. */
+    private static boolean hasItsChecksum(Target target, StoredBackups.Entry file) throws CloudException {
+        CloudRef ref = file.ref().ref();
+        StoredObject recorded = target.store().recorded(ref);
+        if (target.store().identity().isFolder() || file.length() > MAX_DOWNLOAD || recorded.evidence().isEmpty()) {
+            return target.store().stat(ref).provesSameAs(recorded);
+        }
+        Checksum expected = recorded.evidence().get();
+        try {
+            return ChecksumCalculation.like(expected, new StoredSource(target.store(), ref, file.length(), ""))
+                    .equals(expected);
+        } catch (IOException e) {
+            if (e.getCause() instanceof CloudException cause) {
+                throw cause;
+            }
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        checkers.values().forEach(checker -> checker.thread.ifPresent(Thread::interrupt));
+    }
+}

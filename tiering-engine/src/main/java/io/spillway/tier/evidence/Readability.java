@@ -1,0 +1,196 @@
+package io.spillway.tier.evidence;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.encryption.Envelope;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.history.ProtectionQueue.Standing;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectReader;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.Candidate;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.LocalChunks;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.alarm.AlarmBook;
+
+/**
+ * Answers whether versions can be read. A version needs its encryption key, and either its chunks or its pack. A large
+ * object also needs its {@link Segments}, and a restore needs the backups that {@link Claims} takes into account.
+ *
+ * @param reader of stored bytes
+ * @param destroyedKeys the IDs of the keys of shredded accounts
+ */
+public record Readability(Candidates candidates, History history, ProtectionQueue queue, LocalChunks chunks,
+        PackEvidence packs, Segments segments, ObjectReader reader, AlarmBook alarms,
+        Supplier<Set<String>> destroyedKeys) {
+    /** More lost versions than this come from a lost volume, which is known without the queue. */
+    private static final int MAX_MARKED = 10_000;
+    private static final RequestContext CONTEXT = new RequestContext(
+            new RequestContext.Principal.SystemPrincipal("audit"), "readability", Instant.MAX);
+
+    /** The versions that cannot be read, by what is known. It makes no request to a target. */
+    public Map<VersionId, Loss> losses(ContainerEntry bucket, List<Candidate> versions) throws ObjectStoreException {
+        Map<VersionId, Loss> faults = localFaults(bucket.ref(), versions);
+        Function<Held, Optional<Loss>> known = packs.known();
+        Set<String> destroyed = destroyedKeys.get();
+        boolean doubts = packs.mayBeDamaged(bucket.ref());
+        Map<VersionId, Loss> losses = new HashMap<>();
+        for (Candidate version : versions) {
+            VersionId id = version.generation().version();
+            boolean local = version.local() && !faults.containsKey(id);
+            Optional<Loss> loss = Optional.ofNullable(faults.get(id));
+            if (version.target().isPresent() && (!local || doubts)) {
+                loss = packs.objects().holding(bucket.ref(), id).flatMap(known);
+                // A scrub records no damage of chunks that have a remote copy, so they are read once that has failed.
+                if (loss.isPresent() && local && holds(bucket.ref(), version).orElse(true)) {
+                    loss = Optional.empty();
+                }
+            }
+            if (loss.isEmpty() && !destroyed.isEmpty()) {
+                loss = candidates.stat(bucket, version.generation()).flatMap(stat -> Envelope.of(stat.attributes()))
+                        .flatMap(Envelope::builtInKeyId).filter(destroyed::contains)
+                        .map(_ -> Loss.of(Loss.Kind.SHREDDED));
+            }
+            loss.ifPresent(found -> losses.put(id, found));
+        }
+        return losses;
+    }
+
+    /** Whether the bytes of one version are known to be damaged or gone. */
+    public boolean isLost(ContainerEntry bucket, ObjectKey key, VersionId version) throws ObjectStoreException {
+        return mayHaveDamage(bucket.ref())
+                && losses(bucket, candidates.exact(bucket.ref(), key, version).stream().toList()).values().stream()
+                        .anyMatch(Loss::isDamage);
+    }
+
+    /** False if a walk over the bucket would find no damage. */
+    boolean mayHaveDamage(ContainerRef bucket) throws ObjectStoreException {
+        return chunks.mayHaveFaults() || packs.mayBeDamaged(bucket) || !suspects(bucket).isEmpty()
+                || !markedLost(bucket).isEmpty();
+    }
+
+    /** The versions that the volumes should hold and cannot serve, whether or not a target has a copy. */
+    public Map<VersionId, Loss> localFaults(ContainerRef bucket, List<Candidate> versions) throws ObjectStoreException {
+        List<Candidate> local = versions.stream().filter(Candidate::local).toList();
+        Map<VersionId, Loss> faults = new HashMap<>();
+        if (local.isEmpty()) {
+            return faults;
+        }
+        if (chunks.mayHaveFaults()) {
+            chunks.faults(bucket, local.stream().map(Candidate::generation).toList())
+                    .forEach((version, fault) -> faults.put(version, Loss.of(Loss.Kind.valueOf(fault.name()))));
+        }
+        Set<Generation> suspects = suspects(bucket);
+        Set<VersionId> marked = markedLost(bucket);
+        for (Candidate version : local) {
+            VersionId id = version.generation().version();
+            if (!faults.containsKey(id) && (marked.contains(id) || suspects.contains(version.generation()))
+                    && !holds(bucket, version).orElse(!marked.contains(id))) {
+                faults.put(id, Loss.of(Loss.Kind.DAMAGED));
+            }
+        }
+        return faults;
+    }
+
+    /** The versions that a move on this node has failed to read. */
+    public Set<Generation> suspects(ContainerRef bucket) {
+        return alarms.versions().stream().filter(version -> version.container().equals(bucket))
+                .map(AlarmBook.Version::generation).collect(Collectors.toSet());
+    }
+
+    /** The protection queue remembers failed reads across restarts, and for the other nodes. */
+    private Set<VersionId> markedLost(ContainerRef bucket) throws ObjectStoreException {
+        return history.state(bucket).target().isEmpty()
+                ? Set.of()
+                : queue.page(bucket, Standing.LOST, Instant.EPOCH, Optional.empty(), MAX_MARKED).stream()
+                        .map(queued -> queued.version().generation().version()).collect(Collectors.toSet());
+    }
+
+    /** Reads the local bytes. Empty if a volume is offline, or the version was deleted meanwhile. */
+    private Optional<Boolean> holds(ContainerRef bucket, Candidate version) throws ObjectStoreException {
+        try {
+            return Optional.of(chunks.holds(bucket, version.generation()));
+        } catch (ObjectStoreException.Unavailable | ObjectStoreException.NoSuchVersion _) {
+            return Optional.empty();
+        }
+    }
+
+    public Probe probe() {
+        return new Probe(this);
+    }
+
+    /** Adds fresh evidence from the targets, for a caller that is about to rely on versions. For one thread. */
+    public static final class Probe {
+        /** Neighbouring keys share packs, so old answers are of little use. */
+        private static final int MAX_ANSWERS = 10_000;
+
+        private final Readability known;
+        private final Map<RemoteObject, Optional<Loss>> answers = new HashMap<>();
+        private final Set<String> down = ConcurrentHashMap.newKeySet();
+
+        private Probe(Readability known) {
+            this.known = known;
+        }
+
+        /** Asks once for each pack that has an only copy, and reads the versions whose pack is damaged in part. */
+        public Map<VersionId, Loss> losses(ContainerEntry bucket, List<Candidate> versions)
+                throws ObjectStoreException {
+            Map<VersionId, Loss> losses = known.losses(bucket, versions);
+            List<Candidate> remote = versions.stream().filter(version -> version.target().isPresent()).toList();
+            Map<VersionId, Loss> faults = known.localFaults(bucket.ref(), remote);
+            Map<VersionId, Held> needed = new HashMap<>();
+            for (Candidate version : remote) {
+                VersionId id = version.generation().version();
+                Loss loss = losses.get(id);
+                if (loss == null && (!version.local() || faults.containsKey(id))) {
+                    known.packs.objects().holding(bucket.ref(), id).ifPresent(pack -> needed.put(id, pack));
+                } else if (loss != null && loss.kind() == Loss.Kind.ALTERED && reads(bucket, version.generation())) {
+                    losses.remove(id);
+                }
+            }
+            if (answers.size() > MAX_ANSWERS) {
+                answers.clear();
+            }
+            answers.putAll(known.packs.probe(
+                    needed.values().stream().filter(pack -> !answers.containsKey(pack.object())).distinct().toList(),
+                    down));
+            needed.forEach((id, pack) -> answers.getOrDefault(pack.object(), Optional.empty())
+                    .ifPresent(loss -> losses.put(id, loss)));
+            return losses;
+        }
+
+        private boolean reads(ContainerEntry bucket, Generation version) {
+            try (ObjectContent content = known.reader.get(CONTEXT,
+                    ObjectRef.current(bucket.name(), version.key()).at(version.version()))) {
+                ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
+                while (content.read(buffer.clear()) >= 0) {
+                    // The store verifies each block.
+                }
+                return true;
+            } catch (ObjectStoreException | IOException _) {
+                return false;
+            }
+        }
+    }
+}
