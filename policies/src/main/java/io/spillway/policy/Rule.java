@@ -14,6 +14,7 @@ import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
+import io.spillway.policy.predicate.UnicodeMatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,18 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
         return truth == Truth.UNKNOWN && place.isCurrent() && when.asksFor(ElapsedFact.NONCURRENT_AGE)
                 ? Truth.FALSE
                 : truth;
+    }
+
+    /** Makes the rule match every Unicode spelling of its texts, except where that would let more objects expire. */
+    public Rule withUnicodeMatching() {
+        UnicodeMatch.Bias bias = switch (precedence()) {
+            case RETAIN, HOLD -> UnicodeMatch.Bias.MATCH;
+            case EXPIRE -> UnicodeMatch.Bias.NO_MATCH;
+            case PLACEMENT -> UnicodeMatch.Bias.NONE;
+        };
+        return new Rule(name, UnicodeMatch.apply(when, bias), then, pressure == null
+                ? null
+                : new Pressure(pressure.from(), pressure.until(), UnicodeMatch.apply(pressure.objects(), bias)));
     }
 
     /** The rule while it makes room. */

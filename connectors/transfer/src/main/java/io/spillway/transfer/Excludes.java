@@ -1,5 +1,6 @@
 package io.spillway.transfer;
 
+import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +17,8 @@ public final class Excludes {
 
     private record Pattern(String given, List<String> segments, boolean anchored) {
         static Pattern of(String given) {
-            String text = given.replaceFirst("/+(\\*\\*)?$", "").replaceFirst("^\\*\\*/(?=[^/]+$)", "");
+            String text = Normalizer.normalize(given, Normalizer.Form.NFC).replaceFirst("/+(\\*\\*)?$", "")
+                    .replaceFirst("^\\*\\*/(?=[^/]+$)", "");
             return new Pattern(given, List.of(text.replaceFirst("^\\.?/", "").split("/", -1)), text.contains("/"));
         }
     }
@@ -39,7 +41,7 @@ public final class Excludes {
         if (patterns.isEmpty()) {
             return false;
         }
-        List<String> segments = List.of(name.split("/", -1));
+        List<String> segments = List.of(Normalizer.normalize(name, Normalizer.Form.NFC).split("/", -1));
         List<Pattern> matching = patterns.stream().filter(pattern -> pattern.anchored()
                 ? startsWith(segments, pattern.segments())
                 : segments.stream().anyMatch(segment -> matches(pattern.segments().getFirst(), segment))).toList();

@@ -181,7 +181,7 @@ public final class PolicyChecker {
                     : Optional
                             .of(new Policy(name.get(), applies.get(), replicate, strict, run, window, budget, minStay,
                                     brake, protect, rules.stream().map(
-                                            rule -> rule.after(minStay)).toList()));
+                                            rule -> rule.withUnicodeMatching().after(minStay)).toList()));
             if (problems.isEmpty() && policy
                     .filter(read -> read.applies().beside() && !CapacityPolicy.onlyFreesSpace(read)).isPresent()) {
                 problems.add(fields.at("applies"), "a policy for all accounts can only free space",

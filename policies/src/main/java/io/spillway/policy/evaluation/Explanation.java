@@ -21,6 +21,7 @@ import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Predicate.PredicateVisitor;
 import io.spillway.policy.predicate.Predicate.TextMatch;
 import io.spillway.policy.predicate.Relation;
+import io.spillway.policy.predicate.UnicodeMatch;
 
 /** Every part of a predicate with its value for one object at one instant, and the facts that made it so. */
 public record Explanation(Facts facts, Instant now) implements PredicateVisitor<Explained> {
@@ -185,7 +186,11 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
 
     @Override
     public Explained residual(Predicate.Residual node) {
-        return explained(node, node.condition().text(), List.of());
+        return explained(node,
+                node.condition() instanceof UnicodeMatch match
+                        ? match.exact().accept(this).text()
+                        : node.condition().text(),
+                List.of());
     }
 
     private Explained leaf(Predicate node, String fact, Relation relation, String constant, Optional<String> value) {

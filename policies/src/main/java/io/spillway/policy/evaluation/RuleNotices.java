@@ -19,6 +19,7 @@ import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
+import io.spillway.policy.predicate.UnicodeMatch;
 
 /**
  * What sums over many objects would hide from a policy's author: locks that rules set, rules that match nothing, and rules whose result depends on
@@ -42,6 +43,9 @@ public final class RuleNotices {
         /** As its author wrote it. */
         private final Predicate condition;
         private final boolean readsAge;
+        /** The condition for every Unicode spelling, if the rule itself is narrower. */
+        private final Optional<Predicate> anySpelling;
+        private double otherSpellings;
         private boolean matched;
         private boolean unknown;
         private double byUpload;
@@ -61,6 +65,8 @@ public final class RuleNotices {
                     && parts.getLast().equals(minStay)
                             ? Predicate.and(parts.subList(0, parts.size() - 1))
                             : rule.when();
+            this.anySpelling = Optional.of(UnicodeMatch.apply(condition, UnicodeMatch.Bias.NONE))
+                    .filter(wider -> rule.then() instanceof Rule.Action.Expire && !wider.equals(condition));
             this.readsAge = condition.leaves().anyMatch(leaf -> leaf instanceof Predicate.CreatedIs
                     || leaf instanceof Predicate.ElapsedIs(ElapsedFact fact, _, _) && fact == ElapsedFact.AGE
                     || leaf instanceof Predicate.NowIs is
@@ -87,6 +93,10 @@ public final class RuleNotices {
         for (Count count : counts) {
             if (retention.isPresent() && retention.get().rule().equals(count.rule.name())) {
                 count.retain(weight, retention.get().until());
+            }
+            if (count.anySpelling.isPresent() && count.rule.judges(facts.place()) && !holds(count, facts)
+                    && count.anySpelling.get().accept(new MemoryEvaluation(facts, now)) == Truth.TRUE) {
+                count.otherSpellings += weight;
             }
             if (!count.matched) {
                 Truth truth = count.rule.matches(new MemoryEvaluation(facts, now));
@@ -123,6 +133,7 @@ public final class RuleNotices {
             mine.unknown |= theirs.unknown;
             mine.byUpload += theirs.byUpload;
             mine.byFile += theirs.byFile;
+            mine.otherSpellings += theirs.otherSpellings;
             mine.retain(theirs.retained, theirs.retainedUntil);
         }
     }
@@ -144,7 +155,12 @@ public final class RuleNotices {
                 .map(this::unmatched);
         Stream<String> ages = aged.stream().filter(count -> Math.abs(count.byFile - count.byUpload) > VERY_DIFFERENT
                 * Math.max(count.byFile, count.byUpload)).map(RuleNotices::ages);
-        return Stream.of(counts.stream().flatMap(RuleNotices::locks), unmatched, ages).flatMap(notices -> notices)
+        Stream<String> spellings = counts.stream().filter(count -> count.otherSpellings > 0)
+                .map(count -> String.format(Locale.ROOT, "rule \"%s\" does not expire %,.0f object%s with its text in"
+                        + " another Unicode form, as Macs write accents (NFD); add that spelling to the condition",
+                        count.rule.name(), count.otherSpellings, count.otherSpellings == 1 ? "" : "s"));
+        return Stream.of(counts.stream().flatMap(RuleNotices::locks), unmatched, ages, spellings)
+                .flatMap(notices -> notices)
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package io.spillway.policy.language;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelFunctionDecl;
@@ -116,6 +117,13 @@ final class CelEnvironment {
     CelExpression expression(CelAbstractSyntaxTree checked, CelExpr part) throws CelEvaluationException {
         CelAbstractSyntaxTree tree = CelAbstractSyntaxTree.newCheckedAst(part, checked.getSource(), checked
                 .getReferenceMap(), checked.getTypeMap());
-        return new CelExpression(unparser.unparse(tree), runtime.createProgram(tree));
+        return new CelExpression(unparser.unparse(tree), runtime.createProgram(tree), stringsIn(part).toList());
+    }
+
+    private static Stream<String> stringsIn(CelExpr part) {
+        return part.getKind() == CelExpr.ExprKind.Kind.CONSTANT
+                && part.constant().getKind() == CelConstant.Kind.STRING_VALUE
+                        ? Stream.of(part.constant().stringValue())
+                        : ExpressionPositions.children(part).flatMap(CelEnvironment::stringsIn);
     }
 }

@@ -1,8 +1,11 @@
 package io.spillway.policy.language;
 
+import java.text.Normalizer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
@@ -16,8 +19,12 @@ import org.jspecify.annotations.Nullable;
 final class CelExpression implements Condition {
     private final String text;
     private final CelRuntime.Program program;
+    private final List<Normalizer.Form> unicodeForms;
 
-    CelExpression(String text, CelRuntime.Program program) {
+    CelExpression(String text, CelRuntime.Program program, List<String> constants) {
+        this.unicodeForms = Stream.of(Normalizer.Form.NFC, Normalizer.Form.NFD)
+                .filter(form -> constants.stream().allMatch(constant -> Normalizer.isNormalized(constant, form)))
+                .toList();
         this.text = text;
         this.program = program;
     }
@@ -73,6 +80,11 @@ final class CelExpression implements Condition {
                 start -> Duration.between(start, now));
         return elapsed.or(() -> Vocabulary.text(name).flatMap(facts::text)).or(
                 () -> Optional.ofNullable(Vocabulary.CONSTANTS.get(name)));
+    }
+
+    @Override
+    public List<Normalizer.Form> unicodeForms() {
+        return unicodeForms;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.spillway.policy.predicate;
 
+import java.text.Normalizer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -90,6 +91,7 @@ public sealed interface Predicate {
         return leaves().anyMatch(leaf -> switch (leaf) {
             case TextIs(TextFact fact, _, _) -> fact instanceof Facts.MetadataFact;
             case TextIn(TextFact fact, _) -> fact instanceof Facts.MetadataFact;
+            case Residual(UnicodeMatch match) -> match.exact().asksForMetadata();
             case Residual(Condition condition) -> condition.text().contains(Facts.METADATA);
             case ReadsAtLeast _ -> true;
             default -> false;
@@ -350,6 +352,11 @@ public sealed interface Predicate {
 
         /** The part as a policy would write it. Two conditions of equal text are equal. */
         String text();
+
+        /** Those of NFC and NFD, in this order, that all its string constants are in. */
+        default List<Normalizer.Form> unicodeForms() {
+            return List.of(Normalizer.Form.NFC, Normalizer.Form.NFD);
+        }
     }
 
     /** How a string fact is matched with a constant; by characters, with no folding of case. */

@@ -140,7 +140,9 @@ public record Pushdown(Predicate candidates, boolean exact) {
 
         @Override
         public Pushdown residual(Predicate.Residual node) {
-            return unanswered();
+            return !negated && node.condition() instanceof UnicodeMatch match
+                    ? new Pushdown(match.keyRange(), false)
+                    : unanswered();
         }
 
         private Relation signed(Relation relation) {
