@@ -1,11 +1,15 @@
 package io.spillway.appliance;
 
+import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 
 import io.spillway.appliance.command.SpillwayCommand;
+import io.spillway.cli.common.ExitCode;
 import io.spillway.cluster.api.text.PrintableWriter;
 
 /** Runs one command and ends the process with its code, whatever threads are left. */
@@ -21,7 +25,25 @@ public final class Main {
                 new PrintableWriter(new OutputStreamWriter(System.out, StandardCharsets.UTF_8)), true);
         PrintWriter err = new PrintWriter(
                 new PrintableWriter(new OutputStreamWriter(System.err, StandardCharsets.UTF_8)), true);
+        if (isGarbled(arguments)) {
+            err.println("spillway: an argument is not valid " + System.getProperty("sun.jnu.encoding")
+                    + ", the encoding of this locale; set LC_ALL to an installed locale that matches the argument");
+            System.exit(ExitCode.USAGE);
+        }
         System.exit(SpillwayCommand.run(out, err, arguments));
+    }
+
+    /** Java replaces bytes that it cannot decode with U+FFFD. A key may also really contain that character. */
+    private static boolean isGarbled(String[] arguments) {
+        if (!String.join("", arguments).contains("\ufffd")) {
+            return false;
+        }
+        try {
+            String _ = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.UTF_8);
+            return !"UTF-8".equals(System.getProperty("sun.jnu.encoding"));
+        } catch (IOException _) {
+            return true;
+        }
     }
 
     /** At once, if that has ended already. */

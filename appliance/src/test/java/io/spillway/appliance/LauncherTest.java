@@ -4,7 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,5 +50,25 @@ class LauncherTest {
 
         assertThat(output).contains("Using " + collector).doesNotContain("CompileCommand");
         assertThat(java.waitFor()).as(output).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"LANG=|B\\303\\274ro|Büro", "LANG=C.UTF-8 LC_TIME=xx_XX|B\\303\\274ro|Büro",
+            "LC_ALL=C|B\\374ro|set LC_ALL", "LC_ALL=C|B\\357\\277\\275ro|B\ufffdro"})
+    @Tag("slow")
+    void withoutAUsableLocaleAnArgumentIsUtf8OrRefused(String locale, String bytes, String expected, @TempDir Path home)
+            throws Exception {
+        Path launcher = Files.copy(Path.of("..", "spillway"), home.resolve("spillway"));
+        Path runtime = Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
+        Path lib = Files.createDirectory(home.resolve("lib")).toRealPath();
+        Files.write(home.resolve("classpath"), Stream.of(System.getProperty("java.class.path").split(":"))
+                .map(entry -> lib.relativize(Path.of(entry).toAbsolutePath()).toString()).toList());
+        Process java = new ProcessBuilder("bash", "-c",
+                "env -i PATH=\"$PATH\" %s bash %s status $'%s'".formatted(locale, launcher, bytes))
+                .redirectErrorStream(true).start();
+        String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Files.delete(runtime);
+
+        assertThat(output).contains(expected);
     }
 }
