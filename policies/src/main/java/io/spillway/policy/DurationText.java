@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 public final class DurationText {
     public static final String REMEDY = "write a whole number and s, m, h, d or y, as in 30m, 12h, 7d or 1y, up to 100y";
     /** Longer than any retention, and far from overflow. */
-    private static final Duration LONGEST = Duration.ofDays(36_500);
+    static final Duration LONGEST = Duration.ofDays(36_500);
     private static final Pattern WRITTEN = Pattern.compile("([0-9]{1,9})([smhdy])");
     private static final Map<String, Duration> UNITS = Map.of("s", Duration.ofSeconds(1), "m", Duration.ofMinutes(1),
             "h", Duration.ofHours(1), "d", Duration.ofDays(1), "y", Duration.ofDays(365));

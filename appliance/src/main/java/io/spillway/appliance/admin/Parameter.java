@@ -1,6 +1,5 @@
 package io.spillway.appliance.admin;
 
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -13,6 +12,7 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.spillway.admin.RecallJobAnswer;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.policy.DurationText;
+import io.spillway.policy.TimeText;
 
 /** Turns what a request names into the names of the house. */
 public final class Parameter {
@@ -49,13 +49,10 @@ public final class Parameter {
         if (text == null) {
             return Optional.empty();
         }
-        try {
-            Instant at = Instant.parse(text).truncatedTo(ChronoUnit.MILLIS);
-            if (!at.isBefore(Instant.EPOCH) && at.isBefore(END)) {
-                return Optional.of(at);
-            }
-        } catch (DateTimeException _) {
-            // Told below, like an instant that is out of bounds.
+        Optional<Instant> at = TimeText.parseWithUtcDays(text)
+                .filter(time -> !time.isBefore(Instant.EPOCH) && time.isBefore(END));
+        if (at.isPresent()) {
+            return Optional.of(at.get().truncatedTo(ChronoUnit.MILLIS));
         }
         throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                 "\"" + text

@@ -24,4 +24,9 @@ class ParameterTest {
         assertThat(Parameter.instant("9999-12-31T23:59:59.9999Z"))
                 .contains(Instant.parse("9999-12-31T23:59:59.999Z"));
     }
+
+    @Test
+    void aTimeIsTakenAsTheCommandLinePrintsIt() {
+        assertThat(Parameter.instant("2025-12-24 18:00 UTC")).contains(Instant.parse("2025-12-24T18:00:00Z"));
+    }
 }

@@ -1,12 +1,8 @@
 package io.spillway.cli.common;
 
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
-import java.util.Optional;
 
-import io.spillway.policy.DurationText;
+import io.spillway.policy.TimeText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -17,15 +13,7 @@ public final class InstantConverter implements ITypeConverter<Instant> {
 
     @Override
     public Instant convert(String text) {
-        try {
-            Optional<Instant> ahead = text.startsWith("+")
-                    ? DurationText.parse(text.substring(1)).map(Instant.now()::plus)
-                    : Optional.empty();
-            return ahead.orElseGet(() -> text.length() == "2027-08-01".length()
-                    ? LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant()
-                    : Instant.parse(text));
-        } catch (DateTimeException e) {
-            throw new TypeConversionException("\"" + text + "\" is no time; write " + FORMS);
-        }
+        return TimeText.parseWithUtcDays(text)
+                .orElseThrow(() -> new TypeConversionException("\"" + text + "\" is no time; write " + FORMS));
     }
 }

@@ -1,18 +1,9 @@
 package io.spillway.cli.common;
 
-import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
-import java.time.temporal.TemporalAccessor;
-import java.util.Optional;
 
-import io.spillway.policy.DurationText;
+import io.spillway.policy.TimeText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -22,23 +13,8 @@ public final class MomentConverter implements ITypeConverter<Instant> {
 
     @Override
     public Instant convert(String text) {
-        String written = text.strip();
-        Optional<Duration> ago = DurationText.parse(written.replaceFirst("\\s*ago$", ""));
-        if (ago.isPresent()) {
-            return Instant.now().minus(ago.get()).truncatedTo(ChronoUnit.MILLIS);
-        }
-        try {
-            if (written.length() == "2026-12-24".length()) {
-                return LocalDate.parse(written).atStartOfDay(ZoneId.systemDefault()).toInstant();
-            }
-            TemporalAccessor time = DateTimeFormatter.ISO_DATE_TIME.parseBest(written.replaceFirst(" ", "T"),
-                    OffsetDateTime::from, LocalDateTime::from);
-            return (time instanceof LocalDateTime local
-                    ? local.atZone(ZoneId.systemDefault()).toInstant()
-                    : Instant.from(time))
-                    .truncatedTo(ChronoUnit.MILLIS);
-        } catch (DateTimeException _) {
-            throw new TypeConversionException("\"" + text + "\" is not a time; write one " + FORMS);
-        }
+        return TimeText.parse(text).or(() -> TimeText.parse(text + " ago"))
+                .orElseThrow(() -> new TypeConversionException("\"" + text + "\" is not a time; write one " + FORMS))
+                .truncatedTo(ChronoUnit.MILLIS);
     }
 }

@@ -1,9 +1,6 @@
 package io.spillway.dashboard.protect;
 
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +36,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
+import io.spillway.policy.TimeText;
 
 /**
  * What would a bucket lose with this site, what has changed in it, and how does it get back? A bucket's address has its qualified
@@ -150,13 +148,8 @@ public class ProtectionPages {
 
     /** Links have instants; a time field has the time of the appliance's zone. */
     private static Instant moment(String text) throws RefusedException {
-        try {
-            return text.endsWith("Z")
-                    ? Instant.parse(text)
-                    : LocalDateTime.parse(text).atZone(ZoneId.systemDefault()).toInstant();
-        } catch (DateTimeException _) {
-            throw new RefusedException("\"" + text + "\" is not a time; write one like 2026-12-24T18:00",
-                    HttpStatus.BAD_REQUEST.getCode());
-        }
+        return TimeText.parse(text).orElseThrow(
+                () -> new RefusedException("\"" + text + "\" is not a time; write one like 2026-12-24T18:00",
+                        HttpStatus.BAD_REQUEST.getCode()));
     }
 }

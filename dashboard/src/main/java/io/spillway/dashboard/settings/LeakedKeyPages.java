@@ -1,9 +1,8 @@
 package io.spillway.dashboard.settings;
 
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeParseException;
+import java.time.ZonedDateTime;
 import java.util.Map;
 
 import gg.jte.generated.precompiled.settings.JteleakFindingsGenerated;
@@ -26,6 +25,7 @@ import io.spillway.admin.KeyTraceAnswer;
 import io.spillway.admin.call.AccessCalls;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Visit;
+import io.spillway.policy.TimeText;
 
 /** Shows what comes from a key, and revokes it. */
 @Controller("/settings/keys/{id}")
@@ -56,10 +56,10 @@ public class LeakedKeyPages {
     }
 
     private static Instant instant(String text) throws RefusedException {
-        try {
-            return text.isEmpty() ? Instant.EPOCH : LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
-        } catch (DateTimeParseException _) {
-            throw new RefusedException("\"" + text + "\" is not a time; write it like 2026-12-24T18:00");
-        }
+        return text.isEmpty()
+                ? Instant.EPOCH
+                : TimeText.parse(text, ZonedDateTime.now(ZoneOffset.UTC))
+                        .orElseThrow(() -> new RefusedException(
+                                "\"" + text + "\" is not a time; write it like 2026-12-24T18:00"));
     }
 }

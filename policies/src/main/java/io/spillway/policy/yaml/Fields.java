@@ -1,9 +1,8 @@
 package io.spillway.policy.yaml;
 
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import io.spillway.policy.TimeText;
 import io.spillway.policy.language.Suggestion;
 import io.spillway.policy.yaml.Yaml.Position;
 
@@ -141,14 +141,11 @@ public final class Fields {
     }
 
     public Optional<Instant> instant(Yaml.Scalar written) {
-        try {
-            return Optional.of(written.text().length() == "2026-12-24".length()
-                    ? LocalDate.parse(written.text()).atStartOfDay(ZoneOffset.UTC).toInstant()
-                    : Instant.parse(written.text()));
-        } catch (DateTimeException _) {
+        Optional<Instant> time = TimeText.parse(written.text(), ZonedDateTime.now(ZoneOffset.UTC));
+        if (time.isEmpty()) {
             problems.add(written.at(), "\"" + written.text() + "\" is no time", INSTANT_REMEDY);
-            return Optional.empty();
         }
+        return time;
     }
 
     public Optional<List<Yaml>> requiredList(String key, String remedy) {
