@@ -18,6 +18,9 @@ import io.spillway.admin.S3Answer;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.s3.draft.BucketDraft;
 import io.spillway.gateway.s3.draft.BucketDraft.Document;
+import io.spillway.policy.access.PolicyJson;
+import io.spillway.policy.lifecycle.LifecycleException;
+import io.spillway.policy.lifecycle.LifecycleJson;
 
 /**
  * A bucket's S3 configuration as settings: each is the document that S3's API has for it. One that a new bucket has too is left out.
@@ -30,9 +33,10 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
     static final String LIFECYCLE = "lifecycle";
     static final String SMALL_OBJECTS = "lifecycle-minimum-size";
     static final String INVENTORY = "inventory-";
+    private static final String POLICY = "policy";
     /** Each after those that it usually needs. */
     static final List<String> NAMES = List.of(VERSIONING, OBJECT_LOCK, "encryption", "public-access-block",
-            "ownership-controls", "acl", "policy", "cors", "website", "logging", "request-payment", "tagging",
+            "ownership-controls", "acl", POLICY, "cors", "website", "logging", "request-payment", "tagging",
             "notification", LIFECYCLE);
     /** The value of a setting that new buckets have and this one lacks. */
     private static final String DELETED = "deleted";
@@ -55,8 +59,11 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
     }
 
     /** Gives the draft exactly these settings. */
-    void change(Map<String, String> wanted) throws ObjectStoreException, IOException, InvalidSetting {
+    void change(Map<String, String> given) throws ObjectStoreException, IOException, InvalidSetting {
         Map<String, String> before = read();
+        Map<String, String> wanted = withLifecycleAsXml(given);
+        String stored = before.getOrDefault(POLICY, "");
+        wanted.computeIfPresent(POLICY, (_, policy) -> PolicyJson.areEquivalent(policy, stored) ? stored : policy);
         if (wanted.containsKey(SMALL_OBJECTS) && !wanted.containsKey(LIFECYCLE) && !before.containsKey(SMALL_OBJECTS)) {
             throw new InvalidSetting(SMALL_OBJECTS, "it needs a lifecycle; add one, or leave it out");
         }
@@ -78,12 +85,32 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
         }
     }
 
+    private static Map<String, String> withLifecycleAsXml(Map<String, String> given) throws InvalidSetting {
+        Map<String, String> settings = new TreeMap<>(given);
+        String rules = given.getOrDefault(LIFECYCLE, "");
+        if (LifecycleJson.isJson(rules)) {
+            try {
+                LifecycleJson.Request request = LifecycleJson.toRequest(rules);
+                settings.put(LIFECYCLE, request.xml());
+                request.minimumSize().ifPresent(size -> settings.putIfAbsent(SMALL_OBJECTS, size));
+            } catch (LifecycleException e) {
+                throw new InvalidSetting(LIFECYCLE,
+                        String.valueOf(e.getMessage()).replaceFirst("^The XML", "The JSON"));
+            }
+        }
+        return settings;
+    }
+
     private void set(String key, Map<String, String> wanted) throws IOException, InvalidSetting {
         String value = wanted.get(key);
         try {
             if (value == null || value.equals(DELETED)) {
                 draft.set(query(key), value == null ? blank.get(query(key)) : Optional.empty());
                 return;
+            }
+            if (!key.equals(POLICY) && !key.equals(VERSIONING) && LifecycleJson.isJson(value)) {
+                throw new InvalidSetting(key, "this is JSON, and the setting takes the XML of the S3 request;"
+                        + " set it with an S3 client, and then run: spillway config export");
             }
             var document = Optional.of(new Document(
                     key.equals(VERSIONING)
@@ -119,7 +146,7 @@ record S3Documents(BucketDraft draft, BucketDraft blank) {
     private static String value(String key, String document) {
         return switch (key) {
             case VERSIONING -> new S3Answer("", document).text("Status");
-            case "policy" -> document.strip() + "\n";
+            case POLICY -> document.strip() + "\n";
             default -> S3Answer.indent(document.replaceFirst(" xmlns=\"[^\"]*\"", ""));
         };
     }

@@ -78,7 +78,8 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
             case Yaml.Mapping(_, List<Yaml.Entry> parts) -> {
                 if (parts.size() != 1 || !parts.getFirst().key().matches("env|file")) {
                     throw fault(entry.at().line(), entry.key()
-                            + ": write a text, a document below \"|\", or for a secret { env: VARIABLE } or { file: PATH }");
+                            + ": write a text, an XML or JSON document below \"|\","
+                            + " or for a secret { env: VARIABLE } or { file: PATH }");
                 }
                 var reference = new Reference(parts.getFirst().key(), scalar(entry, parts.getFirst().value()));
                 // It may be the secret itself, so it is not repeated.

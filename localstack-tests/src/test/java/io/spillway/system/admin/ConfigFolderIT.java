@@ -142,7 +142,32 @@ class ConfigFolderIT {
             assertThat(s3.getBucketAcl(request -> request.bucket("photos")).grants().getFirst().grantee().id())
                     .isEqualTo("research");
             assertThat(second.done("bucket list --namespace lab")).contains("0 / 7");
+            jsonIsTakenAsPeopleKeepIt(second, s3);
         }
+    }
+
+    private void jsonIsTakenAsPeopleKeepIt(CommandLine cli, S3Client s3) throws Exception {
+        write("buckets/trail", "cors: '{\"CORSRules\": []}'");
+        assertThat(cli.refused("config diff", git())).contains("this is JSON");
+        String settings = """
+                lifecycle: |
+                  {"Rules": [{"ID": "a", "Status": "Enabled", "Filter": {"Prefix": "<&/"}, "Expiration": {"Days": 3}}]}
+                policy: |
+                  {"Statement": [{"Effect": "Deny", "Principal": "*", "Action": ["s3:DeleteObject"],
+                                  "Resource": "arn:aws:s3:::trail/a b"}]}
+                """;
+        write("buckets/trail", settings);
+        cli.done("config apply --yes", git());
+        s3.putBucketPolicy(request -> request.bucket("trail").policy("""
+                {"Statement":{"Action":"s3:DeleteObject","Effect":"Deny","Principal":"*",\
+                "Resource":"arn:aws:s3:::trail/a b"}}"""));
+        assertThat(cli.done("config diff", git())).contains("matches");
+        assertThat(s3.getBucketLifecycleConfiguration(request -> request.bucket("trail")).rules().getFirst().filter()
+                .prefix()).isEqualTo("<&/");
+
+        write("buckets/trail", settings.replace("a b", "ab"));
+        cli.done("config apply --yes", git());
+        assertThat(s3.getBucketPolicy(request -> request.bucket("trail")).policy()).contains("trail/ab");
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -17,7 +18,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 
 /** Reads JSON into maps, lists and strings, within limits. */
-final class PolicyJson {
+public final class PolicyJson {
     /** The grammar needs six levels. */
     private static final int MAX_DEPTH = 8;
     private static final JsonFactory JSON = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -40,6 +41,25 @@ final class PolicyJson {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Whether two policies differ only in layout, in order, or in writing one value as a list. */
+    public static boolean areEquivalent(String one, String other) {
+        try {
+            return canonicalize(read(one)).equals(canonicalize(read(other)));
+        } catch (MalformedPolicyException _) {
+            return false;
+        }
+    }
+
+    private static Object canonicalize(Object value) {
+        return switch (value) {
+            case Map<?, ?> fields -> fields.entrySet().stream()
+                    .collect(Collectors.toMap(Map.Entry::getKey, field -> canonicalize(field.getValue())));
+            case List<?> items when items.size() == 1 -> canonicalize(items.getFirst());
+            case List<?> items -> items.stream().map(PolicyJson::canonicalize).collect(Collectors.toSet());
+            default -> value;
+        };
     }
 
     /** The decoded names and values of a document of any size, as far as it is JSON. */

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -15,7 +16,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 
 /** Lifecycle rules as the AWS CLI and mc print them, turned into the elements that the same rules have in XML. */
-final class LifecycleJson {
+public final class LifecycleJson {
 
     /** The XML has six levels, and mc puts one more around them. */
     private static final int MAX_DEPTH = 10;
@@ -24,8 +25,30 @@ final class LifecycleJson {
 
     private LifecycleJson() {}
 
-    static boolean isJson(String text) {
+    public static boolean isJson(String text) {
         return Stream.of("{", "[", "//", "/*").anyMatch(text.stripLeading()::startsWith);
+    }
+
+    /** The body of a PutBucketLifecycleConfiguration request, and its header for the minimum object size. */
+    public record Request(String xml, Optional<String> minimumSize) {}
+
+    /** Converts the JSON to the request that the AWS CLI would send. The rules are not checked. */
+    public static Request toRequest(String json) throws LifecycleException {
+        Element root = root(json);
+        return new Request(toXml(new Element("LifecycleConfiguration", "", root.all("Rule"))),
+                root.textOf("TransitionDefaultMinimumObjectSize"));
+    }
+
+    private static String toXml(Element element) throws LifecycleException {
+        if (!element.name().matches("[A-Za-z]+")) {
+            throw Element.malformed("unknown field " + element.name());
+        }
+        var content = new StringBuilder(
+                element.text().replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace("\r", "&#13;"));
+        for (Element child : element.children()) {
+            content.append(toXml(child));
+        }
+        return "<" + element.name() + ">" + content + "</" + element.name() + ">";
     }
 
     /** The element that holds the rules, beside whatever else the tool wrote there. */
