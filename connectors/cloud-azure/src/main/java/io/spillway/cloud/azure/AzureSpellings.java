@@ -3,6 +3,7 @@ package io.spillway.cloud.azure;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import static io.spillway.cloud.azure.AzureCredentials.ACCOUNT;
@@ -17,14 +18,17 @@ import static io.spillway.cloud.azure.AzureCredentials.SECRET;
 import static io.spillway.cloud.azure.AzureCredentials.SYSTEM;
 import static io.spillway.cloud.azure.AzureCredentials.TENANT;
 
-/** What the portal, the Azure CLI, the SDKs, Terraform, restic and rclone call the credentials. */
+/** What the portal, the Azure CLI, the SDKs, Terraform, restic, rclone, Velero and BlobFuse call the credentials. */
 final class AzureSpellings {
     /** Azure's own variables come first: a shell script may hold the CLIENT_SECRET of another service too. */
     private static final Map<String, String> ANYWHERE = Map.of(
-            ACCOUNT, "azurestorageaccount azurestorageaccountname azureaccountname accountname",
-            KEY, "azurestoragekey azurestorageaccountkey azurestorageaccesskey azureaccountkey armaccesskey accountkey",
+            ACCOUNT, "azurestorageaccount azurestorageaccountname azureaccountname accountname"
+                    + " rcloneazureblobaccount storageaccountname storageaccount",
+            KEY, "azurestoragekey azurestorageaccountkey azurestorageaccesskey azureaccountkey armaccesskey accountkey"
+                    + " azurestorageaccountaccesskey rcloneazureblobkey storageaccountkey storagekey",
             CONNECTION, "azurestorageconnectionstring connectionstring",
-            SAS, "azurestoragesastoken azureaccountsas armsastoken sastoken sasurl",
+            SAS, "azurestoragesastoken azureaccountsas armsastoken sastoken sasurl sas"
+                    + " azurestorageaccountsastoken rcloneazureblobsasurl",
             TENANT, "azuretenantid armtenantid tenantid tenant",
             CLIENT, "azureclientid armclientid clientid appid",
             SECRET, "azureclientsecret armclientsecret clientsecret",
@@ -49,7 +53,11 @@ final class AzureSpellings {
             }
         }
         Map<String, String> found = new HashMap<>();
-        if (fields.containsKey("type")) {
+        if (fields.containsKey("accountname")) {
+            // BlobFuse has types too, of accounts and of logs.
+            Optional.ofNullable(fields.get("endpoint")).filter(url -> fields.containsKey("type") && url.contains("://"))
+                    .ifPresent(url -> found.put(ENDPOINT, url));
+        } else if (fields.containsKey("type")) {
             if (!"azureblob".equals(fields.get("type"))) {
                 // Another remote of rclone.
                 return found;

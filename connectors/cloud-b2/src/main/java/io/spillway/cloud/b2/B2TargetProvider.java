@@ -1,6 +1,7 @@
 package io.spillway.cloud.b2;
 
 import java.net.URI;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudStore;
@@ -29,6 +32,13 @@ public final class B2TargetProvider implements TargetProvider {
     private static final String KEY = "applicationKey";
     /** Where the SDK asks without an endpoint: naming it makes no other place. */
     private static final String BACKBLAZE = "https://api.backblazeb2.com";
+    /** The names that Backblaze, restic, Kopia and rclone give to the parts of a key. */
+    private static final List<Spelling> SPELLINGS = List.of(new Spelling("applicationkeyid", "applicationkey"),
+            new Spelling("keyid", "applicationkey"), new Spelling("b2applicationkeyid", "b2applicationkey"),
+            new Spelling("b2accountid", "b2accountkey"), new Spelling("b2keyid", "b2key"),
+            new Spelling("rcloneb2account", "rcloneb2key"));
+
+    private record Spelling(String id, String key) {}
 
     @Override
     public String type() {
@@ -47,6 +57,24 @@ public final class B2TargetProvider implements TargetProvider {
     public Set<String> options() {
         return Set.of(TargetOptions.BUCKET, TargetOptions.PREFIX, TargetOptions.ENDPOINT, TargetOptions.CLASS,
                 TargetOptions.PROXY, TargetOptions.CA);
+    }
+
+    @Override
+    public Optional<UnaryOperator<Map<String, String>>> credentialSpellings() {
+        return Optional.of(B2TargetProvider::findKey);
+    }
+
+    /** Returns the first whole key, or else a part of one, so that validation can name the other part. */
+    private static Map<String, String> findKey(Map<String, String> fields) {
+        Stream<Spelling> rclone = "b2".equals(fields.get("type"))
+                ? Stream.of(new Spelling("account", "key"))
+                : Stream.empty();
+        return Stream.concat(SPELLINGS.stream(), rclone).map(spelling -> {
+            Map<String, String> key = new HashMap<>();
+            key.compute(KEY_ID, (_, _) -> fields.get(spelling.id()));
+            key.compute(KEY, (_, _) -> fields.get(spelling.key()));
+            return key;
+        }).max(Comparator.comparingInt(Map::size)).orElseThrow();
     }
 
     @Override

@@ -134,7 +134,10 @@ public final class CredentialsFile {
                                     .limit(20).collect(Collectors.joining(", ")));
         } else if (vendor.isPresent() && values.isEmpty()) {
             throw new CredentialsException(
-                    subject + " has no credentials for this type of target; docs/credentials.md lists the forms");
+                    subject + " has no credentials in a form that this type of target reads;"
+                            + " write account_key = ... for Azure, or "
+                            + B2.id() + " = ... and " + B2.secret()
+                            + " = ... for B2. docs/credentials.md lists all forms");
         } else if (chosen.stream()
                 .anyMatch(profile -> find(profile,
                         Stream.of("role_arn", "sso_session", "sso_start_url", "credential_process")).isPresent())

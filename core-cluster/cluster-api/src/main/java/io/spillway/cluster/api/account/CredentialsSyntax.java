@@ -67,7 +67,9 @@ final class CredentialsSyntax {
         }
         for (String line : lines) {
             Matcher section = SECTION.matcher(line);
-            Matcher field = LINE.matcher(line.replaceFirst("(?i)^set\\s+\"(.*)\"$", "$1"));
+            Matcher field = LINE.matcher(line.replaceFirst("(?i)^set\\s+\"(.*)\"$", "$1")
+                    // BlobFuse 1 separates a name from its value by a blank.
+                    .replaceFirst("^(accountName|accountKey|sasToken|blobEndpoint)\\s++(?![=:])", "$1="));
             if (section.matches()) {
                 profiles.add(new Profile(section.group(1).strip(), remedy));
             } else if (field.matches()) {
