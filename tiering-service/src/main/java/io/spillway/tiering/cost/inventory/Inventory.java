@@ -43,6 +43,9 @@ public final class Inventory {
     /** An array, and not the time with which {@code mc ls} begins a line. */
     private static final Pattern JSON = Pattern.compile("\\s*(?:// .*\\s+){0,20}(\\{|\\[\\s*([\\[\\]{\"]|$))");
 
+    /** S3 quotes every field, and begins with the bucket. */
+    private static final Pattern S3_ROW = Pattern.compile("\"[a-z0-9][a-z0-9.-]{2,62}\",\".*\"");
+
     private final Hints hints;
     private final Rows rows;
 
@@ -139,7 +142,11 @@ public final class Inventory {
             table.get().read(file, text, rows);
             return;
         }
-        Listing.of(file, lines).orElseThrow(() -> new InventoryException("the inventory " + file
+        Optional<Listing> listing = Listing.of(file, lines);
+        if (listing.isEmpty() && !lines.isEmpty() && S3_ROW.matcher(lines.getFirst()).matches()) {
+            throw lacksOptionalFields(file);
+        }
+        listing.orElseThrow(() -> new InventoryException("the inventory " + file
                 + " has no columns that are known, and its lines do not hold a key, a size and a time each; the first line has"
                 + " to name the columns, as in key,size,modified. For a folder, list with: find . -type f -printf '%s %T@ %P\\n'"))
                 .read(file, text, end, rows);
@@ -155,8 +162,16 @@ public final class Inventory {
         }
     }
 
+    private static InventoryException lacksOptionalFields(Path file) {
+        return new InventoryException("the S3 Inventory " + file + " needs both optional fields Size and"
+                + " LastModifiedDate; select them in the bucket's inventory configuration, and use its next report");
+    }
+
     private void parts(Path file, Manifest manifest) throws IOException, InventoryException {
         Columns columns = Columns.named(manifest.columns());
+        if (columns.size() < 0 || columns.modified() < 0) {
+            throw lacksOptionalFields(file);
+        }
         requireColumns(file, columns, manifest.columns());
         for (String key : manifest.files()) {
             Path part = beside(file, key);

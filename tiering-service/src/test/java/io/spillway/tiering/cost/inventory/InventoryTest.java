@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class InventoryTest {
     private static final Instant TIME = Instant.parse("2026-03-01T10:20:30Z");
@@ -68,6 +69,15 @@ class InventoryTest {
                 .isEqualTo(new Inventory.Left(0, List.of(), 2, List.of(), false, true));
         assertThat(listed).containsExactly(film);
         assertThat(items(rows)).containsExactly(film);
+    }
+
+    @Test
+    void anS3InventoryWithoutItsOptionalFieldsIsRefusedWithTheirNames() {
+        for (String text : List.of("\"photos\",\"a.jpg\",\"v1\",\"true\",\"false\"\n", """
+                {"fileFormat": "CSV", "fileSchema": "Bucket, Key, Size", "files": [{"key": "1.csv.gz"}]}""")) {
+            assertThatThrownBy(() -> items(text)).hasMessageContainingAll("Size", "LastModifiedDate")
+                    .hasMessageNotContaining("first line");
+        }
     }
 
     @Test
