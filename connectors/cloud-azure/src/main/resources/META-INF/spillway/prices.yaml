@@ -25,7 +25,7 @@ regions:
         restore:
           bulk: { hours: 15, price: 0.02, requests: 0.505, copy: 0.0208 }
           standard: { hours: 15, price: 0.02, requests: 0.505, copy: 0.0208 }
-          expedited: { hours: 1, price: 0.1, requests: 5.005, copy: 0.0208 }
+          expedited: { hours: 1, rate: 10, price: 0.1, requests: 5.005, copy: 0.0208 }
         least: { days: 180 }
   eastus2:
     download: { free: 100, price: [{ upTo: 10240, price: 0.087 }, { upTo: 51200, price: 0.083 }, { upTo: 153600, price: 0.07 }, { price: 0.05 }] }
@@ -43,5 +43,5 @@ regions:
         restore:
           bulk: { hours: 15, price: 0.02, requests: 0.505, copy: 0.0184 }
           standard: { hours: 15, price: 0.02, requests: 0.505, copy: 0.0184 }
-          expedited: { hours: 1, price: 0.1, requests: 5.005, copy: 0.0184 }
+          expedited: { hours: 1, rate: 10, price: 0.1, requests: 5.005, copy: 0.0184 }
         least: { days: 180 }

@@ -23,9 +23,13 @@ public record Protection(Optional<String> target, Duration every, Duration histo
         return target.isPresent() || history.isPositive();
     }
 
-    /** How often the locks on live data are extended. More often would cost requests, less often storage of deleted data. */
-    public Duration lockExtension() {
-        return Duration.ofDays(Math.clamp(history.toDays() / 2, 1, 30));
+    /**
+    * How often the locks on live data are extended. More often would cost requests, less often storage of deleted data.
+    *
+    * @param infrequentAccess whether the class bills a minimum duration; its requests are dear and its storage cheap
+    */
+    public Duration lockExtension(boolean infrequentAccess) {
+        return Duration.ofDays(infrequentAccess ? 30 : Math.clamp(history.toDays() / 2, 1, 30));
     }
 
     Protection qualified(String prefix) {

@@ -163,7 +163,9 @@ final class PricesCommand extends ConsoleCommand {
         table.add("read, question", price(tariff.get()), "1,000");
         table.add("bytes read", price(tariff.retrieval()), "a GB");
         tariff.restores().forEach(restore -> {
-            table.add("restore, " + restore.speed() + ", up to " + restore.hours() + " h", price(restore.retrieval()),
+            table.add("restore, " + restore.speed() + ", up to " + restore.hours() + " h"
+                    + (restore.rate() == 0 ? "" : " for each %,.0f GB".formatted(restore.rate())),
+                    price(restore.retrieval()),
                     "a GB");
             table.add("restore, " + restore.speed(), price(restore.requests()), "1,000");
         });

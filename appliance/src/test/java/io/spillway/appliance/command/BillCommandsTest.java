@@ -112,6 +112,14 @@ class BillCommandsTest {
                 .isCloseTo(retrieval + requests + 0.0004 + 2.08 * 7 / 30, Offset.offset(1e-9));
     }
 
+    @ParameterizedTest
+    @CsvSource({"expedited, 10, 1", "expedited, 1024, 103", "standard, 1024, 15"})
+    void highPriorityRehydratesTenGibibytesAnHour(String speed, long gibibytes, int hours) {
+        Tariff archive = PriceBooks.ours().find(new Place("azure", "eastus", "archive")).orElseThrow();
+
+        assertThat(archive.recalling(1, 1, (double) (gibibytes << 30), speed).hours()).isEqualTo(hours);
+    }
+
     @Test
     void theBillForPeople() {
         CommandRun run = simulate("--staying", "20", "--speed", "1MB");

@@ -17,10 +17,13 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.DurationText;
 import io.spillway.policy.price.Money;
+
 /** Counts and describes a recall of many objects before it starts. */
 public final class BulkRecall {
     /** Counting a hundred million objects takes minutes. */
     private static final Duration COUNTING = Duration.ofDays(1);
+    /** What Azure rehydrates in an hour at high priority. */
+    private static final long EXPEDITED_BYTES = 10L << 30;
 
     private BulkRecall() {}
 
@@ -50,6 +53,11 @@ public final class BulkRecall {
                             restores(part, job.speed()), download(part),
                             price(part))));
         }
+        if (job.speed().equals("expedited")
+                && job.targets().stream().anyMatch(part -> part.restores() > 0 && part.bytes() > EXPEDITED_BYTES)) {
+            text.append(Paragraph.of("Warning: providers limit expedited restores, Azure to 10 GiB an hour for a whole"
+                    + " account. --speed standard costs less, and may be as fast for this amount."));
+        }
         if (job.objects() > 0) {
             text.append(Paragraph.of("Rules will leave them here " + stay
                     + ". Their copies in the target will be deleted after tier.garbage-grace."));
@@ -66,7 +74,8 @@ public final class BulkRecall {
                 ? ""
                 : ". They are in an archive class: about %,d restores are needed, which take %s at the speed %s"
                         .formatted(
-                                part.restores(), part.hours() == null ? "hours" : "up to " + part.hours() + " hours",
+                                part.restores(),
+                                part.hours() == null ? "hours" : "an estimated " + Plural.count(part.hours(), "hour"),
                                 speed);
     }
 

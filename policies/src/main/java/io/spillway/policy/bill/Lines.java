@@ -149,6 +149,11 @@ final class Lines implements Replay.Observer {
     }
 
     Sum sum(Line line) {
+        return sum(line, 0);
+    }
+
+    /** Prices a line, with the lock renewals of {@code earlierPacks} that were in its target before the bill. */
+    Sum sum(Line line, double earlierPacks) {
         if (line.action instanceof Action.Expire) {
             return Sum.of(Math.round(line.moved.objects()), Math.round(line.moved.bytes()), 0,
                     Optional.of(Duration.ZERO),
@@ -167,6 +172,7 @@ final class Lines implements Replay.Observer {
                 .orElse(Money.UNKNOWN);
         List<Money> months = each(month -> out
                 ? tariff.map(prices -> month(line, prices, month)).orElse(Money.UNKNOWN)
+                        .plus(renewals(line, earlierPacks, month))
                 : here(line.kept, month).orElse(Money.ZERO)
                         // A recall leaves the protecting copy in its target.
                         .minus(tariff
@@ -184,6 +190,13 @@ final class Lines implements Replay.Observer {
                         ? Optional.empty()
                         : Optional.of(Duration.ofSeconds(Math.round(sent.bytes() / terms.bytesPerSecond()))),
                 once, months, staying, Math.round(line.useless.objects()), Math.round(line.useless.bytes()));
+    }
+
+    private Money renewals(Line line, double earlierPacks, int month) {
+        return isProtectedIn(line.target)
+                ? new ProtectionCost(policy, terms).renewals(earlierPacks + line.kept.average(month).objects(),
+                        months.length(month))
+                : Money.ZERO;
     }
 
     /** What it costs to read the objects where they are, and to send them to the target. */

@@ -49,12 +49,26 @@ final class ProtectionCost {
         if (protect.lock()) {
             notes.add(
                     ("locks cannot be taken back: deleted data is billed for up to %s. Each pack takes two more requests"
-                            + " when it is written and at intervals of %s, also in an idle bucket; these are not in the figures")
+                            + " when it is written and at intervals of %s, also in an idle bucket; %s")
                             .formatted(
-                                    DurationText.written(protect.history().plus(protect.lockExtension()).plusDays(1)),
-                                    DurationText.written(protect.lockExtension())));
+                                    DurationText.written(protect.history().plus(lockExtension()).plusDays(1)),
+                                    DurationText.written(lockExtension()),
+                                    tariff.isPresent()
+                                            ? "the totals include these renewals"
+                                            : "in an infrequent-access class, the interval is 30 days"));
         }
         return notes;
+    }
+
+    private Duration lockExtension() {
+        return protect.lockExtension(tariff.filter(prices -> prices.least().days() > 0).isPresent());
+    }
+
+    /** Prices the lock renewals of so many packs over a time. Each takes a HEAD and a PUT in the packs' class. */
+    Money renewals(double packs, Duration time) {
+        double count = packs * time.toSeconds() / lockExtension().toSeconds();
+        return tariff.filter(_ -> protect.lock()).map(prices -> prices.uploads(count, 0).plus(prices.questions(count)))
+                .orElse(Money.ZERO);
     }
 
     private String storage(Bill.Sum copies, Lot there) {
@@ -65,8 +79,9 @@ final class ProtectionCost {
             return what + ", for which no prices are known; enter them with: spillway target prices set";
         }
         Money standing = price().standing(Math.round(there.remote()), Math.round(there.bytes()));
-        return what + ": %s once, and %s for storage in the first month%s. A rule that tiers them there adds nothing%s"
+        return what + ": %s once, and %s for %s in the first month%s. A rule that tiers them there adds nothing%s"
                 .formatted(money(copies.once()), money(copies.months().getFirst().plus(standing)),
+                        protect.lock() ? "storage and locks" : "storage",
                         there.bytes() > 0 ? ", with the " + size(Math.round(there.bytes())) + " there already" : "",
                         policy.rules().stream().anyMatch(Rule::isHold)
                                 ? ". Held objects are not copied"

@@ -191,7 +191,7 @@ public final class Simulation {
         List<RuleBill> rules = new ArrayList<>();
         List<Week> weeks = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        Optional<Sum> copying = lines.copies.map(lines::sum);
+        Optional<Sum> copying = lines.copies.map(line -> lines.sum(line, alreadyCopied.remote()));
         lines.copies.ifPresent(line -> rules.add(new RuleBill(policy.name(), Bill.PROTECT, line.action, line.target,
                 line.tariff, copying.orElseThrow())));
         for (Rule rule : policy.rules()) {

@@ -148,11 +148,11 @@ final class PriceBookReader {
     private List<Restore> restores(Yaml node) {
         List<Restore> restores = new ArrayList<>();
         entries("\"restore\"", node).forEach(entry -> Fields.of("a speed", entry.value(),
-                Set.of("hours", "price", "requests", "copy"), Set.of(), problems).ifPresent(
+                Set.of("hours", "price", "requests", "copy", "rate"), Set.of(), problems).ifPresent(
                         speed -> restores.add(new Restore(entry.key(), (int) number(speed, "hours"),
                                 price(speed, "price", Optional.empty()),
                                 price(speed, "requests", Optional.empty()),
-                                price(speed, "copy", Optional.of(Money.ZERO))))));
+                                price(speed, "copy", Optional.of(Money.ZERO)), number(speed, "rate")))));
         return restores;
     }
 

@@ -42,14 +42,19 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     /**
      * Has an archived object made readable.
      *
-     * @param hours it takes at most
+     * @param hours that one object takes at most
      * @param retrieval of its bytes
      * @param requests a thousand of them
      * @param copy storage of the readable copy, for a month
+     * @param rate gigabytes that a whole account gets in an hour; zero if the provider names no limit
      */
-    public record Restore(String speed, int hours, Money retrieval, Money requests, Money copy) {
+    public record Restore(String speed, int hours, Money retrieval, Money requests, Money copy, double rate) {
         /** As long as the engine keeps the copy for a recall or move. */
         private static final double COPY_MONTHS = 7.0 / 30;
+
+        int hoursFor(double gigabytes) {
+            return rate == 0 ? hours : Math.max(hours, (int) Math.ceil(gigabytes / rate));
+        }
 
         Money perGigabyte() {
             return retrieval.plus(copy.times(COPY_MONTHS));
@@ -119,7 +124,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
                 unpriced(retrieval),
                 restores.stream()
                         .map(one -> new Restore(one.speed(), one.hours(), unpriced(one.retrieval()),
-                                unpriced(one.requests()), unpriced(one.copy())))
+                                unpriced(one.requests()), unpriced(one.copy()), one.rate()))
                         .toList(),
                 least, new Overhead(overhead.own(), overhead.index(), unpriced(overhead.indexPrice())),
                 new Watched(watched.from(), unpriced(watched.fee()),
@@ -208,7 +213,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     /**
      * What it takes to bring objects home for good.
      *
-     * @param hours until archived ones can be read, at most
+     * @param hours until archived ones can be read, by the provider's figures
      * @param early at most what is still paid for those that were stored for less than the least time
      */
     public record Recall(Money cost, int hours, Money early) {}
@@ -228,7 +233,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
         Restore restore = restores.stream().filter(one -> one.speed().equals(speed)).findFirst()
                 .orElse(restores.getLast());
         return new Recall(cost.plus(restore.requests().times(remoteObjects / THOUSAND))
-                .plus(restore.perGigabyte().times(gigabytes)), restore.hours(), early(bytes));
+                .plus(restore.perGigabyte().times(gigabytes)), restore.hoursFor(gigabytes), early(bytes));
     }
 
     /** At most what is still paid for bytes that leave before the least time. */

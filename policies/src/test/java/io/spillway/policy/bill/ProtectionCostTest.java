@@ -17,6 +17,8 @@ import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -112,5 +114,17 @@ class ProtectionCostTest {
 
         assertThat(bill.rules()).isEmpty();
         assertThat(bill.protection()).singleElement().asString().contains("stays on the disks for 7 days");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STANDARD,3,0.0054", "GLACIER_IR,30,0.03"})
+    void lockRenewalsAreInTheTotalsAlsoForPacksThatAreThereAlready(String storageClass, int days, double renewal) {
+        for (Optional<String> in : List.of(Optional.<String>empty(), Optional.of("warm"))) {
+            Bill locked = bill(storageClass, in, PROTECT.replace("7d", "7d, lock: true"));
+
+            assertThat(locked.total().firstYear().minus(bill(storageClass, in, PROTECT).total().firstYear()).amount())
+                    .isCloseTo(renewal * 365 / days, CENT);
+            assertThat(locked.protection().getLast()).contains("intervals of " + days + " days");
+        }
     }
 }

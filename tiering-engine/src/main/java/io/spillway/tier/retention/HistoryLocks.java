@@ -42,6 +42,8 @@ public final class HistoryLocks {
     private static final Duration LEEWAY = Duration.ofHours(6);
     /** Older packs are left to the background, so that the first round after a start need not ask for every pack. */
     private static final Duration RECENT = Duration.ofHours(1);
+    /** The online classes that bill at least 30 days. Azure's Cool and Cold have these names too. */
+    private static final Set<String> INFREQUENT_ACCESS = Set.of("STANDARD_IA", "ONEZONE_IA", "GLACIER_IR");
     private static final Logger LOG = LoggerFactory.getLogger(HistoryLocks.class);
 
     private final ProtectedBuckets buckets;
@@ -148,8 +150,9 @@ public final class HistoryLocks {
                 + " docs/targets.md lists the permissions that it needs: " + reason.getMessage());
     }
 
-    private Instant until(Protection protection) {
-        long step = protection.lockExtension().toSeconds();
+    private Instant until(Bucket bucket) {
+        Protection protection = bucket.protection();
+        long step = protection.lockExtension(INFREQUENT_ACCESS.contains(bucket.target().storageClass())).toSeconds();
         return Instant.ofEpochSecond((clock.instant().getEpochSecond() / step + 1) * step).plus(protection.history())
                 .plus(LEEWAY);
     }
@@ -160,7 +163,7 @@ public final class HistoryLocks {
 
     private void extend(Bucket bucket) throws ObjectStoreException, CloudException {
         Progress known = progress(bucket);
-        Instant until = until(bucket.protection());
+        Instant until = until(bucket);
         if (until.isAfter(known.extended)) {
             Optional<Held> _ = lockPacks(bucket, 0, pack -> pack.versions() > 0, until);
             known.extended = until;
@@ -172,7 +175,7 @@ public final class HistoryLocks {
         Target target = bucket.target();
         Progress known = progress(bucket);
         synchronized (known) {
-            Instant until = until(bucket.protection());
+            Instant until = until(bucket);
             // Before the packs are read, so that the backup needs none that is not locked.
             Optional<Recorded> newest = recorded.recorded(container).stream()
                     .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();

@@ -251,7 +251,7 @@ public final class PolicyPlans implements AutoCloseable {
         return prices.of(target).map(tariff -> {
             Tariff.Recall recall = tariff.recalling(amount.objects(),
                     prices.layout().in(target).remoteObjects(amount.objects(), amount.bytes()), amount.bytes(), SPEED);
-            return "That takes up to %d hours and costs %s".formatted(recall.hours(),
+            return "That takes an estimated %d hours and costs %s".formatted(recall.hours(),
                     recall.cost().text(tariff.book().currency()));
         }).orElse("That takes hours, and its provider may charge for it; no prices are known");
     }
