@@ -3,6 +3,7 @@ package io.spillway.cluster.chunk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
@@ -11,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +22,7 @@ import io.spillway.cluster.api.file.FileTrees;
 /** The operating system's files. */
 final class SystemDisk implements Disk {
     private static final Set<OpenOption> DIRECT_WRITE = direct(StandardOpenOption.WRITE);
+    private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
 
     /** By path, one for each volume: looking one up reads the whole mount table, asking it is one system call. */
     private final Map<Path, FileStore> stores = new ConcurrentHashMap<>();
@@ -80,7 +83,20 @@ final class SystemDisk implements Disk {
     public boolean maySyncFileSystem(Path folder) throws IOException {
         return syncKeepsName(folder)
                 && !Files.getAttribute(folder, "unix:dev").equals(Files.getAttribute(Path.of("/"), "unix:dev"))
-                && CachedPages.reportsWriteErrors();
+                && CachedPages.reportsWriteErrors() && Files.isReadable(MOUNTS)
+                && isMountedWhole((Long) Files.getAttribute(folder, "unix:dev"),
+                        Files.readAllLines(MOUNTS, StandardCharsets.ISO_8859_1));
+    }
+
+    /**
+     * Whether the root of a device's file system is mounted. A container's volume is usually a folder of the host's
+     * system disk, whose other writers and write errors a sync of the file system would include.
+     */
+    static boolean isMountedWhole(long device, List<String> mounts) {
+        // Linux stores the major number between the low byte and the rest of the minor number.
+        String number = ((device >> 8) & 0xfff) + ":" + ((device & 0xff) | ((device >> 12) & 0xfff00));
+        return mounts.stream().map(line -> line.split(" ", 5))
+                .anyMatch(fields -> fields[2].equals(number) && fields[3].equals("/"));
     }
 
     @Override
