@@ -69,6 +69,8 @@ affinity: {}
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
+# AKS workload identity needs azure.workload.identity/use: "true".
+podLabels: {}
 serviceAccountName: ""
 extraEnv: []
 extraVolumes: []

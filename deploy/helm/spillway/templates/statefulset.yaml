@@ -21,7 +21,10 @@ spec:
     matchLabels: {{- include "spillway.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "spillway.labels" . | nindent 8 }}
+      labels:
+        {{- range $name, $value := merge (include "spillway.labels" . | fromYaml) (.Values.podLabels | default dict) }}
+        {{ $name }}: {{ $value | quote }}
+        {{- end }}
       annotations: {{ merge (dict "checksum/configuration" (toJson .Values.configuration | sha256sum)) .Values.podAnnotations | toJson }}
     spec:
       serviceAccountName: {{ .Values.serviceAccountName | quote }}

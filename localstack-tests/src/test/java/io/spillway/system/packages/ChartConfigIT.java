@@ -33,10 +33,12 @@ class ChartConfigIT {
                 "targets/cold.yaml", header + "type: directory\nencryption: on\npath: " + folder.resolve("cold")));
         Process helm = new ProcessBuilder(Artifacts.tools().resolve("helm").toString(), "template",
                 "../deploy/helm/spillway",
-                "--set", Deployments.VALUES + ",image.tag=1,config.prune=true", "--set-json", "config.files=" + files)
+                "--set", Deployments.VALUES + ",image.tag=1,config.prune=true", "--set-json", "config.files=" + files,
+                "--set", "podLabels.azure\\.workload\\.identity/use=true")
                 .redirectErrorStream(true).start();
         String rendered = new String(helm.getInputStream().readAllBytes(), UTF_8);
         assertThat(helm.waitFor()).as(rendered).isZero();
+        assertThat(rendered).contains("azure.workload.identity/use: \"true\"");
         List<String> command = new ArrayList<>();
         for (Object document : new Load(LoadSettings.builder().build()).loadAllFromString(rendered)) {
             JsonNode object = json.valueToTree(document);
