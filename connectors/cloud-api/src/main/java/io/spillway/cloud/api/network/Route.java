@@ -1,5 +1,7 @@
 package io.spillway.cloud.api.network;
 
+import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
@@ -78,7 +80,8 @@ public sealed interface Route {
         String exempt = property.isBlank()
                 ? variable(environment, "no_proxy")
                 : properties.getProperty("http.nonProxyHosts", "");
-        if (proxy.isBlank() || Stream.of(exempt.split("[,|\\s]+")).anyMatch(entry -> covers(entry, host))) {
+        if (proxy.isBlank() || Stream.of(exempt.split("[,|\\s]+"))
+                .anyMatch(entry -> covers(entry, host) || isInRange(host, entry))) {
             return DIRECT;
         }
         try {
@@ -97,5 +100,19 @@ public sealed interface Route {
         return domain.endsWith("*")
                 ? host.startsWith(domain.substring(0, domain.length() - 1))
                 : !domain.isEmpty() && (host.equals(domain) || host.endsWith("." + domain));
+    }
+
+    /** Whether the host is a literal address in a CIDR range. As in curl, names are not resolved. */
+    private static boolean isInRange(String host, String range) {
+        String[] parts = range.split("/", 2);
+        try {
+            byte[] address = InetAddress.ofLiteral(host).getAddress();
+            byte[] network = InetAddress.ofLiteral(parts[0]).getAddress();
+            int hostBits = parts.length == 1 ? 0 : network.length * Byte.SIZE - Integer.parseUnsignedInt(parts[1]);
+            return address.length == network.length
+                    && new BigInteger(1, address).xor(new BigInteger(1, network)).bitLength() <= hostBits;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
     }
 }

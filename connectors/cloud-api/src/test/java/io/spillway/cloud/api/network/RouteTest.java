@@ -48,4 +48,15 @@ final class RouteTest {
         assertThatThrownBy(() -> Route.parse("socks5://ann:hidden@proxy:1080")).hasMessageContaining("HTTP proxy")
                 .hasMessageNotContaining("hidden");
     }
+
+    @ParameterizedTest
+    @CsvSource({"10.1.2.3,10.0.0.0/8,true", "11.1.2.3,10.0.0.0/8,false", "172.31.0.1,172.16.0.0/12,true",
+            "172.32.0.1,172.16.0.0/12,false", "10.1.2.3,0.0.0.0/0,true", "10.1.2.3,10.1.2.3/33,false",
+            "[fd00::1],fc00::/7,true", "[fd00::1],fd00:0::1,true", "[fd00::1],0.0.0.0/0,false",
+            "s3.example.org,0.0.0.0/0,false", "10.1.2.3,10.0.0.0/x,false"})
+    void anAddressRangeExemptsTheLiteralAddressesInIt(String host, String range, boolean direct) {
+        assertThat(Route.fromEnvironment(URI.create("https://" + host),
+                Map.of("HTTPS_PROXY", "proxy", "NO_PROXY", range), new Properties()))
+                .isEqualTo(direct ? Route.DIRECT : Route.parse("proxy"));
+    }
 }
