@@ -62,6 +62,7 @@ final class S3Exceptions {
 
     static CloudException answered(String doing, Effect effect, S3Exception e) {
         return switch (e.statusCode()) {
+            case 200 -> failedInBody(doing, effect, e);
             case 301, 307 -> elsewhere(doing, e);
             case 404, 405 -> missing(doing, effect, e);
             case 412 -> preconditionFailed(doing, effect, e);
@@ -74,6 +75,20 @@ final class S3Exceptions {
             case NOT_IMPLEMENTED -> new CloudException.Refused(doing,
                     describe(e) + "; the service lacks this feature", e);
             default -> e.statusCode() >= 500 ? failed(doing, effect, e) : refused(doing, e);
+        };
+    }
+
+    /** S3 sends the status of a completion before it knows the result, so only the error code tells what happened. */
+    private static CloudException failedInBody(String doing, Effect effect, S3Exception e) {
+        return switch (code(e)) {
+            case "AccessDenied" -> denied(doing, e);
+            case "NoSuchBucket", "NoSuchUpload" -> missing(doing, effect, e);
+            case "PreconditionFailed" -> preconditionFailed(doing, effect, e);
+            case "EntityTooSmall", "EntityTooLarge", "InvalidPart", "InvalidPartOrder", "InvalidRequest" ->
+                refused(doing, e);
+            case String code when CREDENTIALS.contains(code) || WRONG_BYTES.contains(code) ->
+                badRequest(doing, effect, e);
+            default -> failed(doing, effect, e);
         };
     }
 

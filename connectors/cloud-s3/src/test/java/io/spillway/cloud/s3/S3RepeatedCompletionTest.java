@@ -76,6 +76,16 @@ class S3RepeatedCompletionTest {
                 .isInstanceOf(CloudException.OutcomeUnknown.class);
     }
 
+    @ParameterizedTest
+    @CsvSource({"InternalError,OutcomeUnknown", "SlowDown,OutcomeUnknown", "AccessDenied,AccessDenied",
+            "EntityTooSmall,Refused"})
+    void anErrorInsideStatus200IsClassifiedByItsCode(String code, String expected) {
+        storageClass = "GLACIER";
+
+        assertThatThrownBy(() -> put(OK, part, Answer.error(200, code))).hasMessageContaining(code)
+                .extracting(failure -> failure.getClass().getSimpleName()).isEqualTo(expected);
+    }
+
     @Test
     void anArchivedObjectIsAcceptedByItsChecksum() throws Exception {
         storageClass = "GLACIER";
