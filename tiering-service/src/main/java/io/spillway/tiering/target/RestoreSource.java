@@ -230,6 +230,7 @@ public final class RestoreSource implements AutoCloseable {
             all.computeIfPresent(TargetOptions.STORED_CLASS, former::getOrDefault);
         }
         all.computeIfAbsent(TargetOptions.REGION, former::get);
+        all.computeIfAbsent(TargetOptions.REDUNDANCY, former::get);
         return all;
     }
 

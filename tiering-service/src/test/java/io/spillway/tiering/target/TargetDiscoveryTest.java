@@ -83,7 +83,7 @@ final class TargetDiscoveryTest {
 
     @Test
     void aRestoreKeepsARegionThatTheServiceDoesNotTell() {
-        Map<String, String> former = Map.of("region", "eastus");
+        Map<String, String> former = Map.of("region", "eastus", "redundancy", "Standard_GRS");
 
         assertThat(RestoreSource.restored(new TargetRequest("cold", "azure", Map.of(), Map.of()), Map.of(), former,
                 FormatLevel.V25)).isEqualTo(former);

@@ -63,6 +63,14 @@ public interface CloudReader {
     /** Lists unfinished uploads under the prefix, in the order of their keys, like {@link #list}. */
     UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException;
 
+    /**
+     * Tells an operator how, and until when, a missing object can be undeleted, as a clause that ends in a command.
+     * Empty if the service keeps no deleted object under this key. It may take a listing request.
+     */
+    default Optional<String> undeleteAdvice(CloudKey key) throws CloudException {
+        return Optional.empty();
+    }
+
     /** The line to the service, whose uploads lane {@link CloudStore#put} uses by itself. Empty for a folder. */
     default Optional<Line> line() {
         return Optional.empty();

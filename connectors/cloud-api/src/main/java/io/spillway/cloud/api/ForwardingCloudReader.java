@@ -7,6 +7,7 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudReader.UploadListing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.line.Line;
+
 /** Passes every read on unchanged; decorators extend it and change what they are named for. */
 public abstract class ForwardingCloudReader implements CloudReader {
     private final CloudReader reader;
@@ -38,6 +39,11 @@ public abstract class ForwardingCloudReader implements CloudReader {
     @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
         return reader.list(prefix, after, limit);
+    }
+
+    @Override
+    public Optional<String> undeleteAdvice(CloudKey key) throws CloudException {
+        return reader.undeleteAdvice(key);
     }
 
     @Override

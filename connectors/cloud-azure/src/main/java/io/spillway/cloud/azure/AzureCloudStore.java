@@ -102,7 +102,12 @@ final class AzureCloudStore implements CloudStore {
     @Override
     public List<TargetFinding> inspect() throws CloudException {
         List<TargetFinding> findings = new ArrayList<>();
-        if (permitted(container::hasHierarchicalNamespace).orElse(false)) {
+        Optional<AzureContainer.Account> account = permitted(container::account);
+        if (account.isEmpty()) {
+            findings.add(new TargetFinding(TargetFinding.Severity.NOTE,
+                    "the credentials may not check the account's redundancy, or that it has no hierarchical namespace",
+                    "grant Microsoft.Storage/storageAccounts/blobServices/getInfo/action, and add the target again"));
+        } else if (account.get().hierarchical()) {
             findings.add(new TargetFinding(TargetFinding.Severity.DANGER,
                     "the account has a hierarchical namespace (Data Lake Storage), which lists in another order",
                     "use an account without one"));
@@ -115,9 +120,14 @@ final class AzureCloudStore implements CloudStore {
                     "use a container with version-level immutability and no default policy"));
         }
         findings.add(new TargetFinding(TargetFinding.Severity.NOTE,
-                "the blob service does not show the account's lifecycle rules and soft delete",
+                "the blob service does not show the account's lifecycle rules",
                 "make sure that no rule deletes or archives the target's blobs; soft delete delays erasure and shredding"));
         return findings;
+    }
+
+    /** Returns the account's SKU; empty if the credentials may not read it. */
+    Optional<String> sku() throws CloudException {
+        return permitted(container::account).flatMap(AzureContainer.Account::sku);
     }
 
     /** A container's SAS may not read the container's properties. */
@@ -174,7 +184,7 @@ final class AzureCloudStore implements CloudStore {
         if (tiers.apply(ref.key()) == AzureTier.ARCHIVE) {
             // The copy first, which saves two round trips for each range.
             Optional<CloudContent> copy = restores.open(ref, range);
-            return copy.isPresent() ? copy.get() : reads.open(ref, range);
+            return copy.isPresent() ? copy.get() : reads.openIfOnline(ref, range);
         }
         try {
             return reads.open(ref, range);
@@ -197,6 +207,15 @@ final class AzureCloudStore implements CloudStore {
     public StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
         return puts.put(key, source, tiers.apply(key), condition, journal);
+    }
+
+    @Override
+    public Optional<String> undeleteAdvice(CloudKey key) throws CloudException {
+        return reads.listings().softDeletedUntil(key).map(deadline -> "it is soft-deleted until at least " + deadline
+                + "; recover it with: az storage blob undelete --account-name "
+                + new AzureAddress(target.endpoint(), Optional.empty()).account().orElse("ACCOUNT")
+                + " --container-name " + target.container() + " --name '"
+                + (target.prefix() + key).replace("'", "'\\''") + "'");
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 import com.azure.core.exception.HttpResponseException;
 import com.azure.core.http.HttpClient;
@@ -87,11 +88,16 @@ final class AzureContainer {
         return answer;
     }
 
-    /** The SDK's method for a container drops this header, and always answers false. */
-    boolean hasHierarchicalNamespace() {
+    /** What Get Account Information tells. The SKU names the redundancy, as in {@code Standard_LRS}. */
+    record Account(boolean hierarchical, Optional<String> sku) {}
+
+    /** The SDK's method for a container drops the header of the hierarchical namespace. */
+    Account account() {
         try (HttpResponse answer = send(HttpMethod.GET,
                 client.getBlobContainerUrl() + "?restype=account&comp=properties", Map.of(), Context.NONE)) {
-            return Boolean.parseBoolean(answer.getHeaderValue(HttpHeaderName.fromString("x-ms-is-hns-enabled")));
+            return new Account(
+                    Boolean.parseBoolean(answer.getHeaderValue(HttpHeaderName.fromString("x-ms-is-hns-enabled"))),
+                    Optional.ofNullable(answer.getHeaderValue(HttpHeaderName.fromString("x-ms-sku-name"))));
         }
     }
 

@@ -1,11 +1,15 @@
 package io.spillway.cloud.azure;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
+import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.rest.PagedIterable;
 import com.azure.storage.blob.models.AccessTier;
 import com.azure.storage.blob.models.BlobItem;
@@ -19,6 +23,7 @@ import io.spillway.cloud.api.Generation;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.azure.AzureExceptions.Effect;
+
 /** Lists blobs with their previous versions, which an attacker, a mistake or an interrupted delete may have left. */
 record AzureListings(AzureContainer container) {
     private static final int FEW = 16;
@@ -60,6 +65,28 @@ record AzureListings(AzureContainer container) {
         return AzureExceptions.call(container.doing("listing the versions of", key), Effect.NONE,
                 () -> items(key.value(), "", FEW).stream().takeWhile(item -> name(item).equals(key.value()))
                         .filter(item -> !isCurrent(item)).toList());
+    }
+
+    /** Returns until when a soft-deleted blob is sure to stay. Azure tells only the whole days that remain. */
+    Optional<Instant> softDeletedUntil(CloudKey key) throws CloudException {
+        var options = new ListBlobsOptions().setPrefix(container.prefix() + key).setMaxResultsPerPage(FEW)
+                .setDetails(new BlobListDetails().setRetrieveVersions(true).setRetrieveDeletedBlobs(true));
+        return AzureExceptions.call(container.doing("listing the deleted versions of", key), Effect.NONE, () -> {
+            for (var page : container.client().listBlobs(options, null).iterableByPage()) {
+                for (BlobItem item : page.getValue()) {
+                    if (!name(item).equals(key.value())) {
+                        return Optional.empty();
+                    }
+                    if (item.isDeleted()) {
+                        Instant now = DateTimeFormatter.RFC_1123_DATE_TIME
+                                .parse(page.getHeaders().getValue(HttpHeaderName.DATE), Instant::from);
+                        return Optional.of(now.plus(Duration.ofDays(
+                                Objects.requireNonNullElse(item.getProperties().getRemainingRetentionDays(), 0))));
+                    }
+                }
+            }
+            return Optional.empty();
+        });
     }
 
     private PagedIterable<BlobItem> items(String prefix, String from, int pageSize) {

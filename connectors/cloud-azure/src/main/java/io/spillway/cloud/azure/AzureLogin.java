@@ -2,9 +2,11 @@ package io.spillway.cloud.azure;
 
 import java.net.URI;
 import java.net.URLDecoder;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -42,6 +44,31 @@ sealed interface AzureLogin {
         private static Optional<String> parameter(String token, String name) {
             return Stream.of(token.split("&")).filter(pair -> pair.startsWith(name + "=")).findFirst()
                     .map(pair -> URLDecoder.decode(pair.substring(name.length() + 1), UTF_8));
+        }
+
+        /** Refuses a token whose own fields rule out the target's work. A stored access policy cannot be seen. */
+        void requireUsable(List<String> permissions, Instant now) throws InvalidTargetException {
+            // Each permission's letter is its initial.
+            List<String> missing = permissions.stream()
+                    .filter(name -> parameter(token, "sp").filter(given -> given.indexOf(name.charAt(0)) < 0)
+                            .isPresent())
+                    .toList();
+            if (!missing.isEmpty()) {
+                throw new InvalidTargetException("the SAS lacks the permission to " + String.join(", ", missing)
+                        + "; create one that may " + String.join(", ", permissions));
+            }
+            String types = parameter(token, "srt").orElse("co");
+            if (!types.contains("c") || !types.contains("o") || !parameter(token, "ss").orElse("b").contains("b")) {
+                throw new InvalidTargetException("the SAS lacks permission for containers or blobs;"
+                        + " create one for the blob service (ss=b), with containers and objects (srt=co)");
+            }
+            // Azure's times are in UTC, so they sort as text. The margin allows for a slow clock.
+            Optional<String> start = parameter(token, "st").filter(time -> time.matches("[\\dT:.Z-]+")
+                    && time.compareTo(now.plus(Duration.ofMinutes(5)).toString()) > 0);
+            if (start.isPresent()) {
+                throw new InvalidTargetException("the SAS is not valid before " + start.get()
+                        + "; create one without a start time, or correct this node's clock");
+            }
         }
 
         /** The cause and the remedy, once it has expired. */

@@ -128,6 +128,11 @@ record AzureReads(AzureContainer container, AzureListings listings) {
                 // The failure may be that of another blob, which hides this version.
             }
         }
+        return openIfOnline(ref, range);
+    }
+
+    /** Fetches the properties first, because Azure bills even the refused read of an archived blob. */
+    CloudContent openIfOnline(CloudRef ref, ReadRange range) throws CloudException {
         AzureBlob blob = find(ref);
         if (blob.isArchived()) {
             throw new CloudException.Archived(container.doing("reading", ref.key()));

@@ -13,6 +13,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.Generation;
+import io.spillway.cloud.api.probe.TargetProbe;
 import io.spillway.cloud.azure.AzureExceptions.Effect;
 
 /** Deletes blobs, and the versions that an account with versioning would keep on the bill. */
@@ -35,7 +36,8 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
     }
 
     void delete(AzureBlob blob) throws CloudException {
-        if (blob.isLocked()) {
+        // The probe must see the service itself refuse.
+        if (blob.isLocked() && !TargetProbe.isInClassOfPacks(blob.key())) {
             throw new CloudException.AccessDenied(container.doing("deleting", blob.key()) + ": the blob is "
                     + blob.retainedUntil().filter(blob.seen()::isBefore).map(until -> "locked until " + until)
                             .orElse("under a legal hold"));

@@ -63,7 +63,9 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
     Optional<CloudContent> open(CloudRef ref, ReadRange range) throws CloudException {
         String etag = ref.generation() instanceof Generation.Tagged tagged ? tagged.etag() : reads.find(ref).etag();
         try {
-            return Optional.of(reads.open(copyOf(ref.key(), etag), range));
+            CloudRef copy = copyOf(ref.key(), etag);
+            // Azure would bill the refused read of a pending copy.
+            return reads.find(copy).isArchived() ? Optional.empty() : Optional.of(reads.open(copy, range));
         } catch (CloudException.NotFound | CloudException.Archived | CloudException.Corrupt _) {
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.spillway.cloud.azure;
 
 import java.net.URI;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
+import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.network.Network;
@@ -27,6 +29,10 @@ import io.spillway.cloud.api.provider.TargetSettings;
 
 /** Containers of Azure Blob Storage. Every appliance loads this class, so only {@link #open} may load the SDK. */
 public final class AzureTargetProvider implements TargetProvider {
+
+    private static final String LISTED_SKU = "Standard_LRS";
+    private static final String UNKNOWN_SKU = "unknown";
+
     @Override
     public String type() {
         return "azure";
@@ -75,6 +81,38 @@ public final class AzureTargetProvider implements TargetProvider {
             return settings;
         } catch (IllegalArgumentException e) {
             throw new InvalidTargetException("the target cannot be described so: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Map<String, String> discover(TargetOptions options, Map<String, String> settings,
+            Optional<Map<String, String>> known) throws InvalidTargetException, CloudException {
+        if (options.credentials().isEmpty()) {
+            return settings;
+        }
+        if (login(settings, options.credentials()) instanceof AzureLogin.Sas sas) {
+            sas.requireUsable(
+                    options.isReadOnly() ? List.of("read", "list") : List.of("read", "write", "delete", "list"),
+                    Instant.now());
+        }
+        Map<String, String> found = new HashMap<>(discoverExisting(options, settings));
+        String sku = found.getOrDefault(TargetOptions.REDUNDANCY, UNKNOWN_SKU);
+        if (sku.endsWith("ZRS") && tier(settings) == AzureTier.ARCHIVE) {
+            throw new InvalidTargetException("the account is " + sku
+                    + ", which has no Archive tier; choose --class Cold, or an account with LRS, GRS or RA-GRS");
+        }
+        found.computeIfAbsent(TargetOptions.REDUNDANCY,
+                _ -> known.isPresent() ? known.get().get(TargetOptions.REDUNDANCY) : UNKNOWN_SKU);
+        return found;
+    }
+
+    @Override
+    public Map<String, String> discoverExisting(TargetOptions options, Map<String, String> settings)
+            throws CloudException {
+        try (CloudStore store = open(settings, options::credentials, _ -> false)) {
+            Map<String, String> found = new HashMap<>(settings);
+            ((AzureCloudStore) store).sku().ifPresent(sku -> found.put(TargetOptions.REDUNDANCY, sku));
+            return found;
         }
     }
 
@@ -165,6 +203,13 @@ public final class AzureTargetProvider implements TargetProvider {
         List<String> details = new ArrayList<>(
                 NetworkSettings.details(network(settings, credentials, endpoint(settings))));
         details.add("authenticates with " + login(settings, credentials));
+        String sku = settings.get(TargetOptions.REDUNDANCY);
+        if (sku == null && settings.containsKey(TargetOptions.REGION)) {
+            details.add("warning: list prices assume LRS, which is not Azure's default; add the target again to check");
+        } else if (sku != null && !sku.equals(LISTED_SKU)) {
+            details.add("warning: the account's redundancy is " + sku + ", and list prices apply only to " + LISTED_SKU
+                    + "; enter yours with: spillway target prices set");
+        }
         return details;
     }
 
@@ -179,8 +224,10 @@ public final class AzureTargetProvider implements TargetProvider {
     /** The blob service does not tell its region. */
     @Override
     public Optional<PriceKey> priceKey(Map<String, String> settings) {
+        String sku = settings.getOrDefault(TargetOptions.REDUNDANCY, LISTED_SKU);
         return Optional.ofNullable(settings.get(TargetOptions.REGION))
-                .map(region -> new PriceKey(type(), region, tier(settings).toString()));
+                .map(region -> new PriceKey(type(), region,
+                        tier(settings) + (sku.equals(LISTED_SKU) ? "" : "-" + sku)));
     }
 
     private static URI endpoint(Map<String, String> settings) {

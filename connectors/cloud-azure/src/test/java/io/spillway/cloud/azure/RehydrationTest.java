@@ -233,4 +233,13 @@ final class RehydrationTest extends FakeScenario {
         assertThat(pair.stat(stored.ref().ref()).provesSameAs(stored)).isTrue();
         assertThat(azure.billed()).containsExactly(ORIGINAL);
     }
+
+    @Test
+    void anOfflineBlobIsNeverReadBecauseAzureBillsTheRefusal() throws Exception {
+        assertUnreadable(new Readable.Archived());
+        store().restore(pack, 1, Speed.STANDARD);
+        assertUnreadable(new Readable.Soon());
+
+        assertThat(azure.count(Operation.GET_BLOB)).isZero();
+    }
 }

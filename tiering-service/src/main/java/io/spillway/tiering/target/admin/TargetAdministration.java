@@ -2,6 +2,7 @@ package io.spillway.tiering.target.admin;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -220,7 +221,7 @@ public final class TargetAdministration {
         }
         known.ifPresent(record -> EvacuationSetting.put(settings, EvacuationSetting.of(record.settings())));
         try (CloudStore store = TargetProviders.open(provider, settings, request.credentials())) {
-            refuseDangers(store);
+            List<String> notes = new ArrayList<>(inspect(store));
             if (known.isEmpty() && place.containsKey(TargetOptions.BUCKET)) {
                 // Only discovery has found out how to read a new place.
                 fingerprint = places.identify(request.name(), place, store, Optional.empty());
@@ -248,7 +249,10 @@ public final class TargetAdministration {
                     : Optional.empty();
             records.put(record);
             open.claimed(record.name(), owner);
-            return new Added(described(record), recovery);
+            if (!readOnly && known.filter(former -> !former.credentials().equals(record.credentials())).isPresent()) {
+                notes.addAll(probeNewCredentials(store));
+            }
+            return new Added(described(record, notes), recovery);
         } catch (CloudException | ObjectStoreException e) {
             throw notSaved(request, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
@@ -664,12 +668,27 @@ public final class TargetAdministration {
         return Optional.empty();
     }
 
-    private static void refuseDangers(CloudStore store) throws CloudException, TierException {
+    /** Refuses a target whose settings endanger data, and returns the notes about the others. */
+    private static List<String> inspect(CloudStore store) throws CloudException, TierException {
+        List<String> notes = new ArrayList<>();
         for (TargetFinding finding : store.inspect()) {
             if (finding.severity() == TargetFinding.Severity.DANGER) {
                 throw new TierException("the target is not fit: " + finding.what() + "; " + finding.remedy());
             }
+            notes.add("note: " + finding.what() + "; " + finding.remedy());
         }
+        return notes;
+    }
+
+    /** Confirming the owner only reads, so credentials that cannot write or delete would go unnoticed. */
+    private static List<String> probeNewCredentials(CloudStore store) {
+        for (ProbeStep step : new TargetProbe(store).run(TargetProbe.Depth.BASIC, _ -> {}).steps()) {
+            if (step.outcome() instanceof ProbeStep.Failed failed) {
+                return List.of("warning: the new credentials need permission to read, write, list and delete,"
+                        + " and a probe with them failed: " + failed.problem());
+            }
+        }
+        return List.of();
     }
 
     private Owner ownerOfOthers(CloudStore store) throws CloudException, TierException {

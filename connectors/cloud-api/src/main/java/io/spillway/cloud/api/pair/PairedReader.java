@@ -464,6 +464,12 @@ public final class PairedReader implements CloudReader {
         }
     }
 
+    @Override
+    public Optional<String> undeleteAdvice(CloudKey key) throws CloudException {
+        Optional<String> first = members.getFirst().reader().undeleteAdvice(key);
+        return first.isPresent() ? first : members.getLast().reader().undeleteAdvice(key);
+    }
+
     /** One for each key, whichever target it is open in. */
     @Override
     public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {

@@ -204,7 +204,7 @@ final class FullProbe {
 
     private String lock() throws CloudException {
         ObjectLockSupport _ = store.objectLock();
-        StoredObject stored = put("locked", ProbeSource.of(1), PutCondition.ALWAYS);
+        StoredObject stored = put("locked/" + ARCHIVED, ProbeSource.of(1), PutCondition.ALWAYS);
         store.retain(stored.ref(), store.recorded(stored.ref().ref()).modified().plus(LOCKED_FOR));
         require(!isRemoved(stored.ref()), "the target removed an object under compliance retention");
         long deadline = System.nanoTime() + UNLOCKED_WITHIN.toNanos();

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
 /**
  * A target as the operator described it, before its provider has validated it.
  *
@@ -20,6 +21,8 @@ public record TargetOptions(String type, Map<String, String> settings, TargetCre
     public static final String CLASS = "class";
     /** Not an option: the class of uploads, where a provider derives it from {@link #CLASS} and stores it. */
     public static final String STORED_CLASS = "stored-class";
+    /** A setting that the service tells, and that selects prices. Targets of format 25 lack it. */
+    public static final String REDUNDANCY = "redundancy";
     public static final String LAYOUT = "layout";
     public static final String READ_ONLY = "read-only";
     public static final String PROXY = "proxy";

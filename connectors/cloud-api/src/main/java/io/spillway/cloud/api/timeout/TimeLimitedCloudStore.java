@@ -120,6 +120,11 @@ public class TimeLimitedCloudStore extends ForwardingCloudStore {
     }
 
     @Override
+    public Optional<String> undeleteAdvice(CloudKey key) throws CloudException {
+        return limited(brief, () -> super.undeleteAdvice(key));
+    }
+
+    @Override
     public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
         return limited(lengthy, () -> super.uploads(prefix, after, limit));
     }

@@ -33,6 +33,8 @@ final class Blob {
     String copyStatus;
     Instant copied;
     Rehydration rehydration;
+    /** Set while the blob is soft-deleted. */
+    Integer remainingDays;
 
     /** @param id empty for the content of Put Blob, which no block list shows */
     record Block(String id, ByteBuffer bytes) {}
@@ -120,7 +122,10 @@ final class Blob {
 
     String listed(List<String> include) {
         StringBuilder xml = new StringBuilder("<Blob>" + element("Name", name) + element("VersionId", version)
-                + element("IsCurrentVersion", isCurrentVersion()) + "<Properties>" + element("Creation-Time", created)
+                + element("IsCurrentVersion", isCurrentVersion())
+                + element("Deleted", remainingDays == null ? null : true)
+                + "<Properties>" + element("RemainingRetentionDays", remainingDays)
+                + element("Creation-Time", created)
                 + element("Last-Modified", modified) + element("Etag", etag) + element("Content-Length", length())
                 + element("Content-MD5", Objects.toString(md5, "")) + element("BlobType", "BlockBlob")
                 + element("AccessTier", tier)

@@ -38,6 +38,7 @@ final class Container {
     final NavigableSet<Blob> blobs = new TreeSet<>(ORDER);
     private final Map<String, Map<String, Blob.Block>> uncommitted = new HashMap<>();
     private final Map<String, Blob> markers = new HashMap<>();
+    String sku = "Standard_LRS";
     private long writes;
     private Instant now = Instant.EPOCH;
 
@@ -48,9 +49,11 @@ final class Container {
         require(address.container().equals(FakeAzure.CONTAINER) && !settings.contains(Setting.CONTAINER_DELETED)
                 || request.operation() == Operation.GET_ACCOUNT_INFORMATION, 404, "ContainerNotFound");
         require(address.blob().length() <= 1024 && address.blob().split("/", -1).length <= 254, 400, "OutOfRangeInput");
+        require(request.operation() != Operation.GET_ACCOUNT_INFORMATION
+                || !settings.contains(Setting.ACCOUNT_INFORMATION_DENIED), 403, "AuthorizationPermissionMismatch");
         return switch (request.operation()) {
             case GET_ACCOUNT_INFORMATION ->
-                Answer.of(200).with("x-ms-sku-name", "Standard_LRS").with("x-ms-account-kind", "StorageV2")
+                Answer.of(200).with("x-ms-sku-name", sku).with("x-ms-account-kind", "StorageV2")
                         .with("x-ms-is-hns-enabled", settings.contains(Setting.HIERARCHICAL_NAMESPACE));
             case GET_CONTAINER_PROPERTIES -> Answer.of(200).with("ETag", "\"0x1\"").with("Last-Modified", Instant.EPOCH)
                     .with("x-ms-has-immutability-policy", settings.contains(Setting.CONTAINER_POLICY))
@@ -91,7 +94,8 @@ final class Container {
     }
 
     Optional<Blob> current(String name) {
-        return blobs.stream().filter(blob -> blob.name.equals(name) && blob.current).findAny();
+        return blobs.stream().filter(blob -> blob.name.equals(name) && blob.current && blob.remainingDays == null)
+                .findAny();
     }
 
     private Optional<Blob> find(Request.Address address) {
@@ -99,6 +103,7 @@ final class Container {
         return version.isEmpty()
                 ? current(address.blob())
                 : blobs.stream().filter(blob -> blob.name.equals(address.blob()) && version.equals(blob.version))
+                        .filter(blob -> blob.remainingDays == null)
                         .findAny();
     }
 
@@ -124,6 +129,7 @@ final class Container {
         List<Blob> rest = (marker.isEmpty() ? blobs : blobs.tailSet(markers.get(marker))).stream()
                 .filter(blob -> blob.name.startsWith(address.get("prefix"))
                         && blob.name.compareTo(address.get("startfrom")) >= 0)
+                .filter(blob -> blob.remainingDays == null || include.contains("deleted"))
                 .filter(blob -> blob.current || include.contains("versions")).toList();
         String next = "";
         if (rest.size() > most) {
@@ -320,6 +326,9 @@ final class Container {
     private Answer setPolicy(Request request) {
         Blob blob = found(request.address());
         require(settings.contains(Setting.VERSION_IMMUTABILITY), 409, "InvalidOperation");
+        if (settings.contains(Setting.NO_LOCKS_IN_ARCHIVE)) {
+            blob.requireOnline();
+        }
         Instant until = DateTimeFormatter.RFC_1123_DATE_TIME
                 .parse(request.header("x-ms-immutability-policy-until-date"), Instant::from);
         String mode = request.headers().getOrDefault("x-ms-immutability-policy-mode", "unlocked")
@@ -336,7 +345,9 @@ final class Container {
     private Answer delete(Request request) {
         Blob blob = existing(request);
         require(!blob.current || request.operation() == Operation.DELETE_BLOB, 403, "OperationNotAllowedOnRootBlob");
-        blob.requireMutable(now);
+        if (!settings.contains(Setting.UNENFORCED_LOCKS)) {
+            blob.requireMutable(now);
+        }
         if (blob.current) {
             retire(blob);
             uncommitted.remove(blob.name);

@@ -53,7 +53,13 @@ public final class FakeAzure implements AutoCloseable {
         /** A listing begins with an empty page, and goes on with short ones. */
         SHORT_PAGES,
         /** A copy from Archive is pending until it is online. Otherwise it succeeds at once, and only its tier shows the wait. */
-        PENDING_COPIES
+        PENDING_COPIES,
+        /** Get Account Information is denied, as it is to the data roles. */
+        ACCOUNT_INFORMATION_DENIED,
+        /** Set Blob Immutability Policy fails in Archive. The reference leaves that open. */
+        NO_LOCKS_IN_ARCHIVE,
+        /** Locks are reported, but deletes succeed. */
+        UNENFORCED_LOCKS
     }
 
     public enum Fault {
@@ -112,6 +118,23 @@ public final class FakeAzure implements AutoCloseable {
     /** Leaves the blob without a current version. */
     public synchronized void hide(String name) {
         container.current(name).ifPresent(container::retire);
+    }
+
+    public synchronized void setSku(String sku) {
+        container.sku = sku;
+    }
+
+    /** Deletes the blob and its versions as an account with soft delete does. */
+    public synchronized void softDelete(String name, int remainingDays) {
+        container.blobs.stream().filter(blob -> blob.name.equals(name)).forEach(blob -> {
+            blob.remainingDays = remainingDays;
+            blob.current = blob.version == null;
+        });
+    }
+
+    /** Undeletes all soft-deleted blobs. None of their versions becomes the current one. */
+    public synchronized void undelete() {
+        container.blobs.forEach(blob -> blob.remainingDays = null);
     }
 
     /** Puts foreign bytes over the blob. */
