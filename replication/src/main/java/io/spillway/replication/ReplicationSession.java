@@ -28,6 +28,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.failover.DivergentWrites;
 import io.spillway.replication.failover.FailoverDrill;
 import io.spillway.replication.failover.SiteRoles;
+import io.spillway.replication.failover.SiteTimeline;
 import io.spillway.replication.failover.SwitchoverCheck;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
@@ -87,6 +88,7 @@ final class ReplicationSession implements AutoCloseable {
     private final SettingsReplica replica;
     private final SettingsSync settings;
     private final TargetClaims claims;
+    private final SiteTimeline timeline;
     private final DivergentWrites leftBehind;
     private final PeerOutageAlarm silence;
     private final SiteAlarms alarms;
@@ -113,7 +115,8 @@ final class ReplicationSession implements AutoCloseable {
         this.bulk = new BulkPolls(awaited, threads, members.random().nextLong());
         this.pollers = dialled
                 .map(peer -> new BulkPollers(peer, PeerCall.path(FETCH, members.namespace()), this::hear, threads));
-        Link link = dialled.isPresent() ? said -> call(said, timeouts.answer()) : bulk;
+        this.timeline = new SiteTimeline(members);
+ Link link = timeline.guard(dialled.isPresent() ? said -> call(said, timeouts.answer()) : bulk);
         members.node().arriving().forget(container -> !members.isForeign(container));
         this.receiver = new ChangeReceiver(members.namespace(), members.node(), members.keys(),
                 new PointerVerifier(members.targets().chunks(), threads), members.targets());
@@ -122,7 +125,7 @@ final class ReplicationSession implements AutoCloseable {
         this.claims = new TargetClaims(members, replica);
         this.replicator = new Replicator(members, link, receiver, settings, timeouts, threads);
         this.leftBehind = new DivergentWrites(members, this::sayAfterSettings, replicator::hasGoneBack);
-        this.roles = new SiteRoles(members, site, replicator, leftBehind, claims, timeouts.silence(), doubt);
+        this.roles = new SiteRoles(members, site, replicator, leftBehind, claims, timeline, timeouts.silence(), doubt);
         this.link = link;
         this.copies = new RetainedCopies(members, link, roles, replicator);
         this.drill = new FailoverDrill(members, replica, threads);
@@ -217,6 +220,10 @@ final class ReplicationSession implements AutoCloseable {
         if (lastBeat.plus(Intervals.BEAT).isBefore(now)) {
             Optional<Message.Finding> finding = lastComparison.finding();
             Message.Heard other = roles.hear(link.say(roles.beat(finding)));
+            timeline.ifPeerReverted(() -> {
+                replicator.resendLost();
+                roles.completeUpTo(Instant.EPOCH);
+            });
             replicator.readable(other.readable());
             lastBeat = now;
             if (lastComparison.allows(other.wish(), finding) && replicator.isReady(roles.complete())) {
@@ -508,7 +515,8 @@ final class ReplicationSession implements AutoCloseable {
     /** The site that follows proves that it could take the writes; it is asked to, if that is the other one. */
     DrillReport drill() throws IOException {
         if (roles.site().role() == Role.FOLLOWS) {
-            return settings.complete(drill.run(roles.complete())).with(receiver.missing().problems());
+            return settings.complete(drill.run(roles.complete())).with(receiver.missing().problems())
+ .with(roles.divergence().stream());
         }
         if (roles.site().role() == Role.WRITES) {
             changeSettings((_, site) -> replicator.announce(site));
@@ -542,7 +550,7 @@ final class ReplicationSession implements AutoCloseable {
         List<String> troubles = new ArrayList<>();
         Site site = roles.acting().orElseThrow();
         Optional<String> silent = silence.now(site).map(since -> "site " + site.name() + " " + since);
-        roles.split().or(() -> silent).or(() -> Optional.ofNullable(problem)).ifPresent(troubles::add);
+        roles.divergence().or(roles::split).or(() -> silent).or(() -> Optional.ofNullable(problem)).ifPresent(troubles::add);
         for (ContainerEntry container : replicator.chosen().containers()) {
             String name = container.name().value();
             try {

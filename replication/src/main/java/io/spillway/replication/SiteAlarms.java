@@ -83,7 +83,9 @@ final class SiteAlarms {
             alarms.raise(subject(site), SiteRoles.restored(site));
             return;
         }
-        lookAtTargets(site);
+        roles.divergence().ifPresentOrElse(problem -> alarms.raise(ofTimeline(site), problem),
+ () -> alarms.clear(ofTimeline(site)));
+ lookAtTargets(site);
         lookAtFunctions(site);
         lookAtLeft(site);
         lookAtRefused(site, late);
@@ -185,7 +187,8 @@ final class SiteAlarms {
         alarms.clear(ofLeft(site));
         alarms.clear(ofFunctions(site));
         alarms.clear(ofTargets(site));
-        alarms.clear(ofSettings(site));
+        alarms.clear(ofTimeline(site));
+ alarms.clear(ofSettings(site));
     }
 
     private static String subject(Site site) {
@@ -214,5 +217,9 @@ final class SiteAlarms {
 
     private static String ofSettings(Site site) {
         return subject(site) + ", settings";
+    }
+
+    private static String ofTimeline(Site site) {
+        return subject(site) + ", timeline";
     }
 }

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -509,6 +510,21 @@ public final class DivergentWrites {
     void leave(ContainerRef container) throws ObjectStoreException {
         Standing _ = directory.stream().goBack(container, 0);
         count(container);
+    }
+
+    /**
+     * Sets aside what a reverted site has not replicated. Its positions since then name other changes than the peer's.
+     *
+     * @param wasWriting false if an interrupted call may have done it already, which also drops the follower
+     */
+    void leaveUnacknowledged(ContainerRef container, boolean wasWriting) throws ObjectStoreException {
+        var unsent = directory.changeLog().read(Section.SITE, container, 1);
+        if (unsent instanceof ChangeLog.Feed.Changes(var first) && !first.isEmpty()) {
+            Standing _ = directory.stream().goBack(container, first.getFirst().position() - 1);
+            count(container);
+        } else if (unsent instanceof ChangeLog.Feed.Dropped && wasWriting) {
+            leave(container);
+        }
     }
 
     /** Counts them in a bucket. It reads the bucket's file, so it is done when something may have changed. */

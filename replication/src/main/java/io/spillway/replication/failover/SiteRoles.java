@@ -54,6 +54,7 @@ public final class SiteRoles {
     private final Replicator replicator;
     private final DivergentWrites leftBehind;
     private final TargetClaims claims;
+    private final SiteTimeline timeline;
     private final Duration silence;
     private final Instant sure;
     private volatile boolean greeted;
@@ -77,13 +78,14 @@ public final class SiteRoles {
      * @param doubt for how long it is not sure that the roles are as they were, unless the other site is heard before
      */
     public SiteRoles(SiteContext members, Site site, Replicator replicator, DivergentWrites leftBehind,
-            TargetClaims claims, Duration silence, Duration doubt) {
+            TargetClaims claims, SiteTimeline timeline, Duration silence, Duration doubt) {
         this.members = members;
         this.sites = members.sites();
         this.stream = members.directory().stream();
         this.replicator = replicator;
         this.leftBehind = leftBehind;
         this.claims = claims;
+ this.timeline = timeline;
         this.silence = silence;
         this.sure = members.clock().instant().plus(doubt);
         this.settled = doubt.isZero();
@@ -161,14 +163,24 @@ public final class SiteRoles {
         otherWrites = other.role() == Role.WRITES;
         leftBehind.countThere(other.left());
         leftBehind.changes().countAtPeer(other.changes());
-        if (other.epoch() > site().epoch()) {
+        if (other.marks().isPresent()) {
+            timeline.compare(other.marks().get(), site().role());
+        }
+        // A diverged primary must not displace this site, whatever epoch it has drawn.
+        if (other.epoch() > site().epoch() && other.marks().map(timeline::isSound).orElse(true)) {
             follow(other.epoch());
         }
         greeted = true;
+        timeline.requireUndiverged();
         if (!otherFollows && site().role() == Role.WRITES) {
             throw new IOException(BOTH_WRITE);
         }
         return other;
+    }
+
+    /** Says what to do if either site was reverted or cloned. */
+    public Optional<String> divergence() {
+        return sites.find().flatMap(site -> timeline.problem(site.role(), complete));
     }
 
     /** Says what to do if both sites take writes and neither follows. */
@@ -179,13 +191,20 @@ public final class SiteRoles {
 
     public Message.Heard hear(Message.Beat beat) throws IOException, ObjectStoreException {
         Site site = site();
-        beat.finding().ifPresent(this::hear);
         othersEpoch = beat.epoch();
+        if (beat.marks().isPresent()) {
+            if (!timeline.accept(beat.marks().get())) {
+                return answer();
+            }
+            timeline.compare(beat.marks().get(), site.role());
+        }
+        beat.finding().ifPresent(this::hear);
         otherFollows = beat.role() == Role.FOLLOWS;
         otherWrites = beat.role() == Role.WRITES;
         if (beat.epoch() > site.epoch() && beat.role() == Role.WRITES) {
             follow(beat.epoch());
-        } else if (site.role() == Role.FOLLOWS && beat.epoch() == site.epoch() && beat.complete().isAfter(complete)) {
+        } else if (site.role() == Role.FOLLOWS && beat.epoch() == site.epoch() && beat.complete().isAfter(complete)
+ && beat.marks().map(timeline::isAwareOfRevert).orElse(true)) {
             complete = beat.complete();
             if (complete.isAfter(site.complete().plus(NOTE_COMPLETE))) {
                 sites.change(same -> same.completeUpTo(complete));
@@ -215,7 +234,7 @@ public final class SiteRoles {
         Site site = site();
         return new Message.Heard(site.role(), site.epoch(), wish, leftBehind.counted(),
                 members.targets().fingerprints(), Optional.of(members.directory().levels().current().number()),
-                Optional.of(leftBehind.changes().local()));
+                Optional.of(leftBehind.changes().local()), timeline.marks());
     }
 
     // How the roles change.
@@ -260,6 +279,9 @@ public final class SiteRoles {
         Optional<Site> site = settled ? Optional.empty() : sites.find();
         if (site.isPresent()) {
             settleAll(site.get());
+            if (site.get().role() == Role.FOLLOWS) {
+                timeline.resolve();
+            }
             settled = true;
         }
     }
@@ -295,6 +317,9 @@ public final class SiteRoles {
             boolean told = stream.isFollowed(container.ref(), ChangeSender.FOLLOWER);
             if (writing && (told || members.isChosen(site, site.buckets(), container))) {
                 stream.stopWriting(container.ref());
+            }
+            if (told && timeline.hasDiverged()) {
+                leftBehind.leaveUnacknowledged(container.ref(), writing);
             }
             if (!told && !stream.isWriting(container.ref()) && (isOwn(stream.standing(container.ref()))
                     || writing && stream.standing(container.ref()).position() == 0)) {
@@ -345,9 +370,9 @@ public final class SiteRoles {
     }
 
     /** @param found what has come of the other site's wish for the writes */
-    public Message.Beat beat(Optional<Finding> found) throws IOException {
+    public Message.Beat beat(Optional<Finding> found) throws IOException, ObjectStoreException {
         Site site = site();
-        return new Message.Beat(members.self(), site.role(), site.epoch(), complete, found);
+        return new Message.Beat(members.self(), site.role(), site.epoch(), complete, found, timeline.advance());
     }
 
     /** The writes stay here. The other site has heard of it if it could have taken them. */
@@ -355,12 +380,13 @@ public final class SiteRoles {
         if (offered) {
             Answered answer;
             try {
-                answer = link.say(new Message.Beat(members.self(), Role.WRITES, epoch, complete, Optional.empty()));
+                answer = link.say(new Message.Beat(members.self(), Role.WRITES, epoch, complete, Optional.empty(),
+ timeline.marks()));
             } catch (IOException e) {
                 throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
                         + ". If it is lost, make this site the primary again with: spillway site promote --lost", e);
             }
-            if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _, var _)
+            if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _, var _, var _)
                     && role == Role.FOLLOWS
                     && there == epoch)) {
                 Message.Heard _ = hear(answer);
@@ -378,7 +404,8 @@ public final class SiteRoles {
      */
     public Site promote(boolean lost) throws IOException {
         requireNotRestored();
-        if (lost) {
+ timeline.requireUndiverged();
+ if (lost) {
             try {
                 choose(isTalking());
             } catch (ObjectStoreException e) {
@@ -409,6 +436,9 @@ public final class SiteRoles {
     private void requireFollows() throws IOException {
         if (site().role() == Role.WRITES) {
             throw new IOException("this site is already the primary");
+        }
+        if (timeline.hasPeerDiverged()) {
+            throw new IOException(SiteTimeline.DIVERGED_THERE);
         }
     }
 
@@ -456,7 +486,7 @@ public final class SiteRoles {
             claims.promoting(next);
             sites.change(same -> same.in(Role.WRITES, next));
             greeted = true;
-        } else if (otherTalks && !otherFollows) {
+        } else if (otherTalks && !otherFollows && !timeline.hasPeerDiverged()) {
             throw new IOException("the other site answers; without --lost, a planned failover loses no data");
         } else {
             members.targets().supersedeKeys();

@@ -93,7 +93,8 @@ public sealed interface Message {
      * @param complete up to which time the other site has everything that waits for no bytes
      * @param finding what has come of the other site's wish, if it has one
      */
-    record Beat(ClusterId site, Role role, long epoch, Instant complete, Optional<Finding> finding) implements Said {}
+    record Beat(ClusterId site, Role role, long epoch, Instant complete, Optional<Finding> finding,
+ Optional<TimelineMarks> marks) implements Said {}
 
     /**
      * Answers any {@link Beat} and {@link Offer}.
@@ -105,7 +106,8 @@ public sealed interface Message {
      * @param changes divergent metadata changes that are kept there; absent from a site of format 23
      */
     record Heard(Role role, long epoch, Optional<Wish> wish, long left, Map<String, String> readable,
-            Optional<Integer> level, Optional<DivergentChange.Count> changes) implements Answered {}
+            Optional<Integer> level, Optional<DivergentChange.Count> changes,
+ Optional<TimelineMarks> marks) implements Answered {}
 
     /** @param number tells it from earlier ones */
     record Wish(long number, Terms terms) {}

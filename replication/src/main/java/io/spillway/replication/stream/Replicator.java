@@ -88,6 +88,8 @@ public final class Replicator implements AutoCloseable {
     private final Map<ContainerRef, String> problems = new ConcurrentHashMap<>();
     /** Buckets of which the other site has never said how far it is: it did not answer when it was asked. */
     private final Set<ContainerRef> unheard = ConcurrentHashMap.newKeySet();
+    /** For each bucket, the position that a reverted secondary has to reach again. */
+    private final Map<ContainerRef, Long> owed = new ConcurrentHashMap<>();
     private volatile Map<String, String> stillThere = Map.of();
     /** Buckets that the other site could not make, and why. That sending them fails says less. */
     private volatile Map<ContainerRef, String> refused = Map.of();
@@ -192,6 +194,19 @@ public final class Replicator implements AutoCloseable {
         return due.values().stream().min(Comparator.naturalOrder()).orElse(now);
     }
 
+    /** Forgets what the secondary has acknowledged, because it was reverted. For the thread that runs the rounds. */
+    public void resendLost() throws ObjectStoreException {
+        for (ContainerEntry container : chosen.containers()) {
+            if (!isDamaged(container) && stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
+                owed.put(container.ref(), stream.standing(container.ref()).position());
+                sender.forget(container.ref());
+            }
+        }
+        told = null;
+        behind = new HashMap<>();
+        lastLook = Instant.EPOCH;
+    }
+
     private Set<ContainerRef> seeding() {
         Set<ContainerRef> seeding = new HashSet<>(behind.keySet());
         sender.progress().forEach((container, progress) -> {
@@ -281,6 +296,9 @@ public final class Replicator implements AutoCloseable {
             page = directory.changeLog().pending(ChangeSender.FOLLOWER, Optional.of(page.getLast()), PAGE);
         }
         changed.removeIf(members::isForeign);
+        owed.entrySet().removeIf(debt -> Optional.ofNullable(sender.progress().get(debt.getKey()))
+                .filter(progress -> progress.there().position() >= debt.getValue()).isPresent());
+        changed.addAll(owed.keySet());
         return changed;
     }
 
@@ -490,6 +508,7 @@ public final class Replicator implements AutoCloseable {
                 .map(container -> container.name().value()).toList();
         sender.keepOnly(known);
         problems.keySet().retainAll(known);
+ owed.keySet().retainAll(known);
         for (ContainerEntry container : sent) {
             if (!notMade.containsKey(container.ref()) && !sender.progress().containsKey(container.ref())) {
                 send(container.ref());
@@ -577,7 +596,8 @@ public final class Replicator implements AutoCloseable {
 
     /** What was known of a bucket at the other site, as the roles have changed. */
     public void forget(ContainerRef container) {
-        sender.forget(container);
+        owed.remove(container);
+ sender.forget(container);
         retrieval.look(container);
     }
 

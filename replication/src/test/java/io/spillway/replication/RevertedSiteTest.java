@@ -1,0 +1,124 @@
+package io.spillway.replication;
+
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.directory.SealedSite.Role;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static io.spillway.replication.SiteOnDisk.await;
+import static io.spillway.replication.SiteOnDisk.awaitEqual;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** One site's machine is reverted to a snapshot. */
+@Tag("slow")
+class RevertedSiteTest extends TwoSites {
+    @BeforeEach
+    void pair() throws Exception {
+        a.create(BUCKET);
+        a.put(BUCKET, "common", text("common"));
+        a.pairWith(b, "*");
+        awaitRecoveryPoint();
+    }
+
+    @Test
+    void aRevertedPrimaryStopsReplicatingAndCatchesUpWithoutLosingAWrite() throws Exception {
+        b.cutOff();
+        a.put(BUCKET, "unsent", bytes(50_000, 1));
+        snapshot(a);
+        b.fail(SiteOnDisk.Fault.NONE);
+        a.put(BUCKET, "later", text("later"));
+        a.create("empty");
+        awaitRecoveryPoint();
+        assertThat(a.alarms()).as("a restart is no revert").doesNotContainKey("site b, timeline");
+        List<String> replicated = b.contents(BUCKET);
+
+        revert(a);
+        writeAfterRevert();
+        await("both sites raise an alarm",
+                () -> a.alarms().containsKey("site b, timeline") && b.alarms().containsKey("site a, timeline"));
+        assertThat(b.contents(BUCKET)).isEqualTo(replicated);
+        assertThat(b.contents("empty")).isNotNull();
+        assertThatThrownBy(() -> a.pair().verify()).hasMessageContaining("reverted");
+        assertThatThrownBy(() -> a.pair().promote(true)).hasMessageContaining("reverted");
+        assertThatThrownBy(() -> b.pair().promote(false)).hasMessageContaining("promote --lost");
+
+        b.pair().promote(true);
+        assertBothHistoriesSurvive();
+        assertThat(a.read(BUCKET, "unsent")).isEqualTo(bytes(50_000, 1));
+        a.pair().promote(false);
+        a.put(BUCKET, "back", text("back"));
+        awaitEqual(a, b, BUCKET);
+    }
+
+    @Test
+    void aPrimaryThatReturnsFromASnapshotAfterAFailoverKeepsItsOwnWrites() throws Exception {
+        snapshot(a);
+        a.put(BUCKET, "later", text("later"));
+        a.put(BUCKET, "latest", text("latest"));
+        awaitRecoveryPoint();
+        b.cutOff();
+        b.pair().promote(true);
+
+        revert(a);
+        a.skip(Duration.ofMinutes(1));
+        writeAfterRevert();
+        b.fail(SiteOnDisk.Fault.NONE);
+
+        assertBothHistoriesSurvive();
+    }
+
+    @Test
+    void aRevertedSecondaryHasEverythingBeforeItsRecoveryPointAdvances() throws Exception {
+        snapshot(b);
+        a.put(BUCKET, "later", bytes(50_000, 2));
+        a.delete(BUCKET, "common", Optional.empty());
+        a.create("newer");
+        a.put("newer", "key", text("newer"));
+        awaitRecoveryPoint();
+
+        revert(b);
+        awaitRecoveryPoint();
+
+        assertThat(b.contents(BUCKET)).isEqualTo(a.contents(BUCKET));
+        assertThat(b.read("newer", "key")).isEqualTo(text("newer"));
+    }
+
+    private void writeAfterRevert() throws Exception {
+        await("a serves", () -> a.pair().site().orElseThrow().role() == Role.WRITES);
+        a.put(BUCKET, "after-1", text("1"));
+        a.put(BUCKET, "after-2", text("2"));
+    }
+
+    private void assertBothHistoriesSurvive() throws Exception {
+        awaitEqual(b, a, BUCKET);
+        assertThat(a.read(BUCKET, "later")).isEqualTo(text("later"));
+        assertThat(behind(a)).containsExactly("after-1", "after-2");
+        await("the alarm ends", () -> !a.alarms().containsKey("site b, timeline"));
+    }
+
+    private void awaitRecoveryPoint() throws Exception {
+        Instant now = Instant.now();
+        await("the recovery point", () -> b.pair().status().filter(status -> status.complete().isAfter(now)).isPresent());
+    }
+
+    private void snapshot(SiteOnDisk site) throws Exception {
+        site.stop();
+        assertThat(new ProcessBuilder("cp", "-a", site.folder().toString(), folder.resolve("snapshot").toString())
+                .start().waitFor()).isZero();
+        site.open();
+    }
+
+    private void revert(SiteOnDisk site) throws Exception {
+        site.stop();
+        Files.move(site.folder(), folder.resolve("discarded"));
+        Files.move(folder.resolve("snapshot"), site.folder());
+        site.open();
+    }
+}
