@@ -19,6 +19,13 @@
 <section class="target">
 <div class="title"><h2>@template.part.swatch(places = targets.places(), target = name) ${name} <span class="badge ${row.isInService() ? "good" : "bad"}">${row.isInService() ? Words.sentence(row.target().state()) : "Needs attention"}</span></h2><p class="key">${row.target().where()}</p></div>
 @template.part.alarms(alarms = row.alarms())
+@if(row.isContested())
+<div class="deeds">
+<form hx-post="/targets/${name}/take-over" hx-target="next .answer" hx-disabled-elt="find button" hx-confirm="Continue with this copy? The other copy can then no longer write to ${name}, and what it has written stays unknown here.">@template.part.deed(visit = visit, needs = "operator", label = "Take over", look = "danger")</form>
+<form hx-post="/targets/detach" hx-target="next .answer" hx-confirm="Leave all targets to the other copy? Tiered objects stay readable here only while that copy keeps them.">@template.part.deed(visit = visit, needs = "operator", label = "Become a separate appliance")</form>
+</div>
+<div class="answer" aria-live="polite"></div>
+@endif
         @if(!row.isInService() && !holds.state().equals("alarm"))
 <p class="notice bad">Target ${name} ${Words.timed(row.target().state())}. It has the only copy of ${Words.size(holds.bytesOnlyThere())}.</p>
 @endif
@@ -48,6 +55,7 @@
 <form hx-post="/targets/${name}/full-probe" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Full probe")</form>
 <form hx-post="/targets/${name}/line-probe" hx-target="next .answer" hx-disabled-elt="find button" hx-confirm="Measure the line to ${name}? ${LineAnswer.COST}">@template.part.deed(visit = visit, needs = "operator", label = "Measure the line")</form>
 <form hx-post="/targets/${name}/backup" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Back up metadata")</form>
+<button hx-get="/targets/${name}/branches" hx-target="next .answer">Backup branches</button>
 <form hx-post="/targets/${name}/audit" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Audit")</form>
 <form hx-post="/targets/${name}/remove" hx-target="next .answer" hx-confirm="Remove target ${name}? Metadata backups to it stop. This is refused while objects or policies use it.">@template.part.deed(visit = visit, needs = "operator", label = "Remove", look = "danger")</form>
 @if(hasKeys)<button data-dialog="credentials-${name}">Replace credentials</button>@endif

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.spillway.admin.BackupAnswer;
+import io.spillway.admin.BranchAnswer;
 import io.spillway.admin.Call;
 import io.spillway.admin.EvacuationAnswer;
 import io.spillway.admin.PriceAnswer;
@@ -40,6 +41,18 @@ public final class TargetCalls {
 
     public static Call<TargetAnswer> takeOver(String name) {
         return Call.post(TargetAnswer.class, "/v1/targets/take-overs").with(Map.of("name", name));
+    }
+
+    public static Call<TargetAnswer[]> detach() {
+        return Call.post(TargetAnswer[].class, "/v1/targets/detachments");
+    }
+
+    public static Call<BranchAnswer[]> branches(String target) {
+        return Call.get(BranchAnswer[].class, "/v1/targets/%s/branches", target);
+    }
+
+    public static Call<Void> deleteBranch(String target, String branch) {
+        return Call.delete(Void.class, "/v1/targets/%s/branches/%s", target, branch);
     }
 
     public static Call<Void> remove(String name, boolean lost) {

@@ -1,5 +1,6 @@
 package io.spillway.appliance.admin;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
+import io.spillway.admin.BranchAnswer;
 import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.TargetAnswer;
 import io.spillway.admin.TargetGarbage;
@@ -48,6 +50,7 @@ import io.spillway.tiering.target.TargetBudget;
 import io.spillway.tiering.target.TargetRequest;
 import io.spillway.tiering.target.admin.TargetAdministration;
 import io.spillway.tiering.target.admin.TargetAdministration.Described;
+import io.spillway.tiering.target.admin.TargetForks;
 import io.spillway.tiering.target.admin.TargetReferences;
 
 /** Targets of the tier. */
@@ -55,6 +58,7 @@ import io.spillway.tiering.target.admin.TargetReferences;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class TargetController {
     private final TargetAdministration targets;
+    private final TargetForks forks;
     private final PriceCatalog prices;
     private final LineSpeeds lines;
     private final PolicyRegistry policies;
@@ -63,9 +67,10 @@ public class TargetController {
     private final Optional<SitePairs> pairs;
 
     TargetController(PriceCatalog prices, LineSpeeds lines, TargetAdministration targets, PolicyRegistry policies,
-            BackupScheduler backups,
-            TieringEngine engine, Optional<SitePairs> pairs) {
-        this.lines = lines;
+            BackupScheduler backups, TargetForks forks,
+ TieringEngine engine, Optional<SitePairs> pairs) {
+        this.forks = forks;
+ this.lines = lines;
         this.pairs = pairs;
         this.prices = prices;
         this.targets = targets;
@@ -117,10 +122,44 @@ public class TargetController {
             throw new TierException("site " + writes.get().name() + " is the primary and owns target " + target.given()
                     + ". Fail over to this site first: spillway site promote");
         }
-        Described taken = targets.takeOver(target.given());
+        TargetForks.Takeover takeover = forks.takeOver(target.given());
         engine.lookAtTargets();
-        backups.begin(taken.record().name());
-        return answer(taken);
+        for (String name : takeover.taken()) {
+            backups.begin(name);
+        }
+        return answer(takeover.target());
+    }
+
+    /** Makes a clone a separate appliance: from now on it only reads its targets, which stay with the original. */
+    @Post("/detachments")
+    @Needs(Role.OPERATOR)
+    List<TargetAnswer> detach() throws TierException, ObjectStoreException {
+        if (pairs.flatMap(all -> all.find(RequestNamespace.current())).flatMap(SitePair::site).isPresent()) {
+            throw new TierException("a separate appliance cannot share the original's second site; first run here:"
+                    + " spillway site remove");
+        }
+        List<Described> detached = forks.detach(RequestNamespace.current());
+        engine.lookAtTargets();
+        return detached.stream().map(this::answer).toList();
+    }
+
+    /** The branches of backups in a target, the current one last. There are several after a clone or a revert. */
+    @Get("/{name}/branches")
+    @Needs(Role.VIEWER)
+    List<BranchAnswer> branches(@PathVariable String name) throws TierException {
+        return forks.branches(RequestNamespace.qualify(name)).stream()
+                .map(summary -> new BranchAnswer(summary.branch().name(), summary.branch().origin(), summary.newest(),
+                        summary.buckets(), summary.bytes(), summary.branch().ended().orElse(null)))
+                .toList();
+    }
+
+    /** Deletes the backups of an abandoned branch. */
+    @Delete("/{name}/branches/{branch}")
+    @Needs(Role.OPERATOR)
+    void deleteBranch(@PathVariable String name, @PathVariable String branch) throws TierException {
+        String target = RequestNamespace.qualify(name);
+        forks.deleteBranch(target, branch,
+                targets.find(target).flatMap(_ -> backups.turn(target).last()).orElse(Instant.EPOCH));
     }
 
     /**

@@ -42,7 +42,9 @@ import io.spillway.cli.protect.ProtectionCommand;
 import io.spillway.cli.protect.RollbackCommand;
 import io.spillway.cli.text.Paragraph;
 import io.spillway.cli.tiering.BackupCommand;
+import io.spillway.cli.tiering.BranchCommand;
 import io.spillway.cli.tiering.CacheCommand;
+import io.spillway.cli.tiering.DetachCommand;
 import io.spillway.cli.tiering.OutlookCommand;
 import io.spillway.cli.tiering.PolicyCheckCommand;
 import io.spillway.cli.tiering.PolicyCommand;
@@ -97,6 +99,7 @@ final class CommandTree {
             new HelpSection("Tiering and disaster recovery", List.of(
                     new Branch("target", TargetCommand::new,
                             new Branch("audit", TargetAuditCommand::new),
+ new Branch("detach", DetachCommand::new),
                             new Branch("probe", TargetProbeCommand::new),
                             new Branch("extract", PackExtractCommand::new),
                             new Branch("prices", PricesCommand::new),
@@ -114,6 +117,7 @@ final class CommandTree {
                             new Branch("outlook", OutlookCommand::new)),
                     new Branch("backup", BackupNoun::new,
                             new Branch("create", BackupCommand::new),
+ new Branch("branch", BranchCommand::new),
                             new Branch("restore", RestoreCommand::new)),
 
                     new Branch("site", SiteCommand::new,

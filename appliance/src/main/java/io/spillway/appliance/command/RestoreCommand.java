@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 import io.micronaut.core.annotation.Nullable;
 import io.micronaut.serde.annotation.Serdeable;
@@ -92,6 +93,10 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     @Option(names = "--former-owner", paramLabel = "CLUSTER", description = "Restore a cluster that owned the target before, to copy its buckets. Takes nothing over: the restored appliance only reads its targets.")
     private Optional<String> formerOwner = Optional.empty();
 
+    @Option(names = "--branch", paramLabel = "NAME", description = "The branch of backups to restore, after a clone or a revert."
+ + " If there are several, a restore without this option lists them and stops.")
+    private Optional<String> branch = Optional.empty();
+
     @Option(names = "--without-recovery-key", description = "Restore from an unencrypted target without the recovery key, abandoning encrypted data in other targets.")
     private boolean withoutRecoveryKey;
 
@@ -134,7 +139,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 new TargetProviders(node.data(), node.volumes()))) {
             if (formerOwner.isPresent()) {
                 from.selectFormerOwner(formerOwner.get());
-            } else if (!rehearse && !readOnly) {
+            }
+ from.selectBranch(branch);
+ if (formerOwner.isEmpty() && !rehearse && !readOnly) {
                 confirmation.require("target %s belongs to cluster %s. ".formatted(name, from.cluster())
                         + "A restore takes it over, with the cluster's other targets: if a node of that cluster is still running, it can no longer move"
                         + " objects there or make backups. To look first, add --rehearse.");
@@ -151,7 +158,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         purpose);
                 moved = watch.summary();
             }
-            RestoreAnswer result = answer(restored, Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1);
+            RestoreAnswer result = answer(restored, from.branchNotes(), Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1);
             answer.print(AdminClient.write(result), () -> text(result, node.data(), moved));
             return result.complete() ? ExitCode.DONE : ExitCode.PARTLY;
         }
@@ -162,7 +169,10 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         var _ = purpose();
         try (RestoreSource from = RestoreSource.open(describe(name, target),
                 new TargetProviders(Path.of("").toAbsolutePath(), List.of()))) {
-            if (recoveryKey.isPresent() || masterKey.isEmpty()) {
+            if (formerOwner.isEmpty()) {
+ from.selectBranch(branch);
+}
+ if (recoveryKey.isPresent() || masterKey.isEmpty()) {
                 var _ = from.unlock(
                         recoveryKey.isPresent()
                                 ? Optional.of(RecoveryCommand.read(recoveryKey.get()))
@@ -187,7 +197,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         return rehearse ? NodeRestore.Purpose.REHEARSAL : NodeRestore.Purpose.NODE;
     }
 
-    private RestoreAnswer answer(NodeRestore.Restored restored, long seconds) {
+    private RestoreAnswer answer(NodeRestore.Restored restored, List<String> branches, long seconds) {
         Rebuilt rebuilt = restored.report().rebuilt();
         List<String> problems = RestoreProblems.of(restored);
         return new RestoreAnswer(restored.identity().cluster().toString(), restored.identity().node().toString(), name,
@@ -204,7 +214,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 rebuilt.totals().lostBytes(), restored.lostList().map(Path::toString).orElse(null), problems,
                 problems.isEmpty(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
                 List.copyOf(restored.report().reach().fenced().keySet()),
-                RestoreProblems.notes(restored), restored.view().map(ReadOnlyView::safeUntil).orElse(null));
+                Stream.concat(branches.stream(), RestoreProblems.notes(restored).stream()).toList(),
+ restored.view().map(ReadOnlyView::safeUntil).orElse(null));
     }
 
     private String text(RestoreAnswer restored, Path data, String moved) {

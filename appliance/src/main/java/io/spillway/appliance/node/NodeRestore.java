@@ -62,6 +62,7 @@ import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tier.restore.RestoreException;
 import io.spillway.tier.restore.RestoreReport;
 import io.spillway.tiering.TierException;
+import io.spillway.tiering.backup.BackupSchedule;
 import io.spillway.tiering.keys.RecoveredKeys;
 import io.spillway.tiering.status.LostObjectList;
 import io.spillway.tiering.target.PackCheck;
@@ -304,6 +305,10 @@ public final class NodeRestore {
                 RestoreTargets.registerReadOnly(records);
             } else {
                 targets.register(records, report.reach());
+            }
+            if (purpose instanceof Purpose.Node) {
+                from.abandonOtherBranches(report.reach().fenced(), clock.instant()).forEach(
+                        new BackupSchedule(engine.texts(), configuration.tier().backupInterval(), clock)::makeDue);
             }
             targets.keys().keepIn(AccountKeys.open(data, master, random, clock));
             new RestoreLosses(engine.texts(), data.resolve(NodeFolders.DIRECTORY)).publish();

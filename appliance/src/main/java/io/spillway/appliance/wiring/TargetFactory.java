@@ -1,11 +1,13 @@
 package io.spillway.appliance.wiring;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.admin.CacheController;
 import io.spillway.appliance.configuration.Configuration;
+import io.spillway.appliance.node.MachineFile;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.job.JobHistory;
 import io.spillway.cluster.api.job.JobRunner;
@@ -14,9 +16,11 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.tiered.ReadCache;
 import io.spillway.keys.AccountKeys;
+import io.spillway.line.pace.Ticker;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
+import io.spillway.tier.timeline.Timelines;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.target.LineSpeeds;
 import io.spillway.tiering.target.MountMonitor;
@@ -26,6 +30,7 @@ import io.spillway.tiering.target.TargetProviders;
 import io.spillway.tiering.target.admin.EvacuationJobs;
 import io.spillway.tiering.target.admin.Evacuations;
 import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.target.admin.TargetForks;
 import io.spillway.tiering.target.admin.TargetReferences;
 import io.spillway.tiering.target.admin.TargetTables;
 import jakarta.inject.Singleton;
@@ -75,7 +80,10 @@ final class TargetFactory {
 
     @Singleton
     OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys,
-            ClusterMembership membership) {
+            ClusterMembership membership) throws IOException {
+        var host = new Timelines.Host(identity.cluster(), directory.texts(), directory::awaitCurrent, directory::leads,
+                membership.peers(), directory.levels(), new MachineFile(configuration.node().data()), clock,
+                Ticker.SYSTEM);
         var budget = shutdown.add("target budgets", new TargetBudget(directory.texts(), identity.node(), clock));
         membership.onHeartbeat(() -> {
             if (!directory.groups().leadsAll()) {
@@ -83,7 +91,7 @@ final class TargetFactory {
             }
         });
         return shutdown.add("targets",
-                new OpenTargets(membership.peers(), records, providers, identity.cluster(), keys, budget, clock,
+                new OpenTargets(host, records, providers, keys, budget,
                         namespace -> directory.site(namespace).map(site -> site.id().value())));
     }
 
@@ -94,6 +102,11 @@ final class TargetFactory {
                 directory.transitions(), directory.garbage(), directory.stream());
         return new TargetAdministration(records, providers, targets, references, identity.cluster(), keys,
                 directory::accounts, directory.levels());
+    }
+
+    @Singleton
+    TargetForks forks(TargetRecords records, TargetAdministration administration, OpenTargets targets) {
+        return new TargetForks(records, administration, targets);
     }
 
     @Singleton

@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import gg.jte.generated.precompiled.part.JtenoteGenerated;
+import gg.jte.generated.precompiled.target.JtebranchesGenerated;
 import gg.jte.generated.precompiled.target.JteprobeGenerated;
 import gg.jte.generated.precompiled.target.JteretentionGapsGenerated;
 import gg.jte.generated.precompiled.target.JtetargetsGenerated;
@@ -23,6 +25,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AdminClient.RefusedException;
 import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.BranchAnswer;
 import io.spillway.admin.ProbeAnswer;
 import io.spillway.admin.RetentionGapAnswer;
 import io.spillway.admin.StatusAnswer;
@@ -32,6 +35,7 @@ import io.spillway.admin.call.TargetCalls;
 import io.spillway.dashboard.PageAccess;
 import io.spillway.dashboard.Places;
 import io.spillway.dashboard.Visit;
+import io.spillway.dashboard.Words;
 
 /** Can I rely on this place? */
 @Controller("/targets")
@@ -102,6 +106,37 @@ public class TargetPages {
         return Visit.again();
     }
 
+    @Post("/{name}/take-over")
+    HttpResponse<String> takeOver(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        String warnings = PageAccess.visit(request).call(TargetCalls.takeOver(name)).details().stream()
+                .filter(line -> line.startsWith("warning: ")).map(line -> " " + Words.sentence(line) + ".")
+                .collect(Collectors.joining());
+        return Visit.show(out -> JtenoteGenerated.render(out, null,
+                "This appliance owns the target, and a backup has begun." + warnings, "/work", "Show progress"));
+    }
+
+    @Post("/detach")
+    HttpResponse<String> detach(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.detach());
+        return Visit.again();
+    }
+
+    @Get("/{name}/branches")
+    HttpResponse<String> branches(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        List<BranchAnswer> branches = List.of(visit.call(TargetCalls.branches(name)));
+        return Visit.show(out -> JtebranchesGenerated.render(out, null, visit, name, branches));
+    }
+
+    @Post("/{name}/branches/{branch}/delete")
+    HttpResponse<String> deleteBranch(HttpRequest<?> request, @PathVariable String name, @PathVariable String branch)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.deleteBranch(name, branch));
+        return branches(request, name);
+    }
+
     @Post("/{name}/backup")
     HttpResponse<String> backUp(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
@@ -120,6 +155,11 @@ public class TargetPages {
 
     /** A target, and what it holds. */
     public record Row(TargetAnswer target, StatusAnswer.Target holds, List<StatusAnswer.Warning> alarms) {
+        /** Returns whether another copy of this appliance uses the target. */
+        public boolean isContested() {
+            return alarms.stream().anyMatch(alarm -> alarm.subject().matches("(timeline of|second writer in) .*"));
+        }
+
         public boolean isInService() {
             return target.state().equals("in service") || target.state().equals("read only")
                     || target.state().startsWith("being emptied");

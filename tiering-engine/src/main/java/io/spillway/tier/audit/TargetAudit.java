@@ -46,6 +46,7 @@ import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.protect.CopyJobs;
 import io.spillway.tier.target.Target;
+import io.spillway.tier.timeline.Timelines;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -381,7 +382,7 @@ final class TargetAudit {
         String name = key.value();
         return name.startsWith(TargetOwnership.MARKER.value()) || name.startsWith(PROBES)
                 || ClusterFolders.of(key)
-                        .filter(cluster -> name.startsWith(cluster + KEYS)
+                        .filter(cluster -> name.startsWith(cluster + KEYS) || name.startsWith(cluster + Timelines.FOLDER)
                                 || name.startsWith(BackupKeys.namespaceFolder(cluster)))
                         .isPresent()
                 || isBackup(key);

@@ -65,7 +65,8 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
             target.ownership().prove();
             copies = listing.get();
         }
-        BackupName name = copies.newest().map(newest -> wanted.newerThan(newest.name())).orElse(wanted);
+        BackupName inBranch = wanted.newerThan(new BackupName(Long.MAX_VALUE, target.ownership().lastAbandonedTerm(), 0));
+        BackupName name = copies.newest().map(newest -> inBranch.newerThan(newest.name())).orElse(inBranch);
         if (name.parent().filter(parent -> copies.chain(parent).isEmpty()).isPresent()) {
             throw new IOException(
                     "a backup was removed from target " + target.name() + " meanwhile; the next one will be full");
@@ -74,7 +75,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         fence.check();
         if (name.term() > BackupName.LAST_TERM) {
             throw new IOException(
-                    "no backup can be newer than \"" + copies.newest().orElseThrow() + "\" in target "
+                    "no backup can be newer than \"" + copies.newest().map(Object::toString).orElse("timeline/branch-*") + "\" in target "
                             + target.name() + ", which Spillway has not made; move it out of the target");
         }
         CloudKey key = BackupKeys.key(folder, name);
@@ -122,7 +123,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
 
     private Pruned prune(List<ExactRef> replaced, List<UploadId> left, Step step) throws CloudException {
         List<ExactRef> old = locked.removable(replaced);
-        if (!old.isEmpty() || !left.isEmpty()) {
+        if ((!old.isEmpty() || !left.isEmpty()) && !target.ownership().holdsDeletions()) {
             target.ownership().prove();
             failpoints.before(step);
             try {

@@ -5,6 +5,9 @@ import io.spillway.cloud.api.CloudException;
 /** The marker in a target's prefix that says whose it is. */
 @FunctionalInterface
 public interface OwnershipProof {
+    /** Lower than the term of any backup. */
+    long NO_TERM = -1;
+
     /**
      * Reads the marker now. After it returned, "not found" from this target means that the object is not there, and
      * not that we are looking somewhere else.
@@ -12,4 +15,14 @@ public interface OwnershipProof {
      * @throws CloudException.Refused if the marker is missing, or is another cluster's
      */
     void prove() throws CloudException;
+
+    /** Returns the highest term of the backups of abandoned branches. New backups must have a higher one. */
+    default long lastAbandonedTerm() throws CloudException {
+        return NO_TERM;
+    }
+
+    /** Returns whether deletions wait, because another copy of this appliance may need the data. Makes no request. */
+    default boolean holdsDeletions() {
+        return false;
+    }
 }

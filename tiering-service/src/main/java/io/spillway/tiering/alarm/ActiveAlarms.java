@@ -65,13 +65,19 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
 
     private List<Alarm> raised(ClusterStatus status, Optional<TierStatistics.Count> count) {
         ServiceAlarms.look(status, engine.alarmBook());
-        List<Alarm> derived = Stream.of(unconfirmed(), masterKey(),
+        List<Alarm> derived = Stream.of(unconfirmed(), masterKey(), targets.timelines().alarms().stream(),
                 count.stream().filter(counted -> counted.lostObjects() > 0).map(ActiveAlarms::lost))
                 .flatMap(alarms -> alarms).toList();
         return Stream.of(engine.alarmBook().sinceFirstSeen(derived).stream(),
                 status.damages().stream()
                         .map(damage -> new Alarm(damage.subject(), damage.message(), damage.since(), damage.times())),
-                engine.alarms().stream()).flatMap(alarms -> alarms).toList();
+                engine.alarms().stream().filter(alarm -> !isFencedTarget(alarm))).flatMap(alarms -> alarms).toList();
+    }
+
+    /** A fenced target is paused but readable, and its timeline's alarm has the cause and the remedy. */
+    private boolean isFencedTarget(Alarm alarm) {
+        return alarm.subject().startsWith(TARGET) && !UNREACHABLE.matcher(alarm.message()).find()
+                && targets.timelines().isFenced(alarm.subject().substring(TARGET.length()));
     }
 
     private Stream<Alarm> masterKey() {

@@ -71,6 +71,11 @@ public final class BackupSchedule {
         return Duration.between(last(target).orElseGet(() -> seen(target)), now());
     }
 
+    /** Makes a backup due at once, because the target's backups so far belong to another branch. */
+    public synchronized void makeDue(String target) {
+        keep(last(target).isPresent() ? LAST + target : SEEN + target, now().minus(every));
+    }
+
     boolean isDue(String target) {
         return !of(target).next().isAfter(clock.instant());
     }

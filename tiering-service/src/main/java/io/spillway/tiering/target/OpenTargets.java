@@ -47,8 +47,13 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.target.BilledCalls;
 import io.spillway.tier.target.Compression;
+import io.spillway.tier.target.OwnershipProof;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
+import io.spillway.tier.timeline.BackupBranches;
+import io.spillway.tier.timeline.FencedCloudStore;
+import io.spillway.tier.timeline.Timeline;
+import io.spillway.tier.timeline.Timelines;
 import io.spillway.tiering.keys.TargetKeys;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
 
@@ -63,6 +68,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
     private final AccountKeys keys;
     private final TargetBudget budget;
     private final ClusterPace clusterPace;
+    private final Timelines timelines;
     private final Peers.Service<TargetUse> others;
     private final InstantSource clock;
     private final Function<NamespaceName, Optional<UUID>> otherSite;
@@ -82,31 +88,67 @@ public final class OpenTargets implements Targets, AutoCloseable {
      *
      * @param store for clients, who never wait for a pace
      * @param paced the same for the appliance's own work
+     * @param fenced the paced store, which only the holder of the timeline can change
      */
     private record Opened(TargetRecord record, MeteredCloudStore store, PacedCloudStore paced, TargetKeys keys,
-            TargetRateLimit pace, Compression compression) {}
+            TargetRateLimit pace, Compression compression, CloudStore fenced, Ownership ownership) {}
+
+    /** The marker tells this cluster from others, and the timeline tells this copy of it from others. */
+    private final class Ownership implements OwnershipProof {
+        private final TargetRecord record;
+        private final CloudStore store;
+        private final Timeline timeline;
+
+        Ownership(TargetRecord record, CloudStore store) {
+            this.record = record;
+            this.store = store;
+            this.timeline = timelines.open(record, store);
+        }
+
+        @Override
+        public void prove() throws CloudException {
+            confirm(record, store);
+            if (TargetRequest.isReadOnly(record.settings())) {
+                // The marker names a detached copy and a read-only view as much as their original.
+                throw new CloudException.Refused("using target " + record.name(), "this appliance only reads it");
+            }
+            timeline.confirm();
+        }
+
+        @Override
+        public long lastAbandonedTerm() throws CloudException {
+            return timeline.lastAbandonedTerm();
+        }
+
+        @Override
+        public boolean holdsDeletions() {
+            return timeline.deletionHold().isPresent();
+        }
+    }
 
     /** Two targets as one, each with its own pace, budget and counts. It knows which of them answers faster. */
     private record Pair(Opened first, Opened second, PairedCloudStore store, PairedCloudStore paced) {
         Pair(Opened first, Opened second) {
             this(first, second, new PairedCloudStore(first.store(), second.store()),
-                    new PairedCloudStore(first.paced(), second.paced()));
+                    new PairedCloudStore(first.fenced(), second.fenced()));
         }
     }
 
     /** @param otherSite the cluster of the other site of a pair, if there is one */
-    public OpenTargets(Peers peers, TargetRecords records, TargetProviders providers, ClusterId cluster,
-            AccountKeys keys,
-            TargetBudget budget, InstantSource clock, Function<NamespaceName, Optional<UUID>> otherSite) {
+    public OpenTargets(Timelines.Host host, TargetRecords records, TargetProviders providers, AccountKeys keys,
+ TargetBudget budget, Function<NamespaceName, Optional<UUID>> otherSite) {
         this.otherSite = otherSite;
         this.budget = budget;
         this.records = records;
         this.providers = providers;
-        this.cluster = cluster;
+        this.cluster = host.cluster();
         this.keys = keys;
-        this.clock = clock;
-        this.clusterPace = new ClusterPace(peers);
-        this.others = peers.register(TargetUse.class, this::use);
+        this.clock = host.clock();
+        this.clusterPace = new ClusterPace(host.peers());
+        this.others = host.peers().register(TargetUse.class, this::use);
+        this.timelines = new Timelines(host,
+                () -> records.list().stream().filter(record -> !TargetRequest.isReadOnly(record.settings())).toList(),
+                this::timeline);
     }
 
     /** The engine moves and removes nothing in a target that is another site's, so that is not there for it. */
@@ -129,14 +171,38 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     private Target target(Opened target) {
         Map<String, String> settings = target.record().settings();
-        return new Target(target.record().name(), shownClass(target.record()), target.paced(),
-                () -> confirm(target.record(), target.paced()), target.keys(), target.compression())
+        return new Target(target.record().name(), shownClass(target.record()), target.fenced(),
+ target.ownership(), target.keys(), target.compression())
                 .with(TargetRequest.layout(settings), Optional.of(TargetRequest.packs(settings)));
     }
 
     /** The store of a target that is none of a pair, without its rate limit. */
     public Optional<CloudStore> forProbe(String name) {
         return opened(name).map(target -> target.store().forProbe());
+    }
+
+    public Timelines timelines() {
+        return timelines;
+    }
+
+    public Optional<Timeline> timeline(String name) {
+        return opened(name).map(target -> target.ownership().timeline);
+    }
+
+    /** Returns the store of a single target without its fence, for an operator who resolves a divergence. */
+    public CloudStore unfenced(String name) {
+        return opened(name).orElseThrow().paced();
+    }
+
+    public BackupBranches branches(String name) {
+        return new BackupBranches(unfenced(name), cluster);
+    }
+
+    /** Preserves the backups that another copy has written before a takeover, and returns their branch's name. */
+    public Optional<String> preserveForeignBackups(String name, Owner newOwner) throws CloudException {
+        return timeline(name).orElseThrow().hasForeignHeads()
+                ? branches(name).abandonCurrent(newOwner, clock.instant())
+                : Optional.empty();
     }
 
     /** The lines of the targets that this node has opened, by name. */
@@ -283,7 +349,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
                     ? "the other site"
                     : "cluster " + seen.cluster();
         }
-        return seen.epoch() == target.ownerEpoch() ? "this node" : "another node";
+        return seen.epoch() == target.ownerEpoch() && !TargetRequest.isReadOnly(target.settings())
+ && !timelines.diverged().contains(target.name()) ? "this node" : "another node";
     }
 
     /** The same for clients' reads, which want less of a target: of a pair, one is enough. */
@@ -416,10 +483,12 @@ public final class OpenTargets implements Targets, AutoCloseable {
                             clusterPace.await(name, now, bytes, calls);
                         });
                 TargetRecord found = record.get();
+ var ownership = new Ownership(found, paced);
+ var fenced = new FencedCloudStore(paced, cluster, ownership.timeline);
                 known = new Opened(found, store, paced,
-                        new TargetKeys(keys, paced, () -> confirm(found, paced), cluster, found.name(),
+                        new TargetKeys(keys, fenced, ownership, cluster, found.name(),
                                 TargetRequest.encryption(found.settings())),
-                        pace, compression);
+                        pace, compression, fenced, ownership);
                 open.put(name, known);
             }
             return Optional.of(known);

@@ -1,12 +1,14 @@
 package io.spillway.tiering.target;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.CloudException;
@@ -38,10 +40,11 @@ import io.spillway.tiering.keys.TargetKeys.Encryption;
 public final class RestoreSource implements AutoCloseable {
     private final TargetRequest request;
     private final Map<String, String> settings;
-    private final CloudStore store;
+    private CloudStore store;
     private final TargetOwnership ownership;
     private final TargetProviders providers;
     private Optional<ClusterId> formerOwner = Optional.empty();
+    private Optional<BranchChoice> branch = Optional.empty();
 
     private RestoreSource(TargetProviders providers, TargetRequest request, Map<String, String> settings,
             CloudStore store,
@@ -93,6 +96,39 @@ public final class RestoreSource implements AutoCloseable {
                                     + (former.isEmpty() ? "leave out --former-owner" : "name one of " + former))));
         } catch (CloudException e) {
             throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Limits the restore to one branch of backups.
+     *
+     * @throws TierException if the name is wrong, or is missing although the target has several branches
+     */
+    public void selectBranch(Optional<String> name) throws TierException {
+        branch = Optional.of(new BranchChoice(cluster(), name));
+        try {
+            store = inBranch(request.name(), store);
+        } catch (CloudException e) {
+            throw new TierException("target " + request.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    CloudStore inBranch(String target, CloudStore whole) throws TierException, CloudException {
+        return branch.isPresent() ? branch.get().view(target, whole) : whole;
+    }
+
+    /** Names the branches that the restore leaves out. */
+    public List<String> branchNotes() {
+        return branch.map(BranchChoice::notes).orElse(List.of());
+    }
+
+    /** Keeps the restored node from pruning backups that it does not know. Returns the targets that need new ones. */
+    public Set<String> abandonOtherBranches(Map<String, Owner> fenced, Instant now)
+            throws IOException {
+        try {
+            return branch.isPresent() ? branch.get().abandonOthers(fenced, now) : Set.of();
+        } catch (CloudException e) {
+            throw new IOException("the other branches cannot be preserved: " + e.getMessage(), e);
         }
     }
 

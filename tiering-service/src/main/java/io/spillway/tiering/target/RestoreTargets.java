@@ -106,11 +106,11 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
         return source;
     }
 
-    private CloudStore connect(TargetRecord record) throws IOException {
+    private CloudStore connect(TargetRecord record) throws IOException, CloudException {
         try {
             stores.add(TargetProviders.open(named.providers().of(record), record.settings(), record.credentials()));
-            return stores.getLast();
-        } catch (IllegalArgumentException | IllegalStateException e) {
+            return named.inBranch(record.name(), stores.getLast());
+        } catch (TierException | IllegalArgumentException | IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
         }
     }

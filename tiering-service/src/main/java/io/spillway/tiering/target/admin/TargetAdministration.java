@@ -46,6 +46,7 @@ import io.spillway.tier.target.Target.Layout;
 import io.spillway.tier.target.Target.PackSize;
 import io.spillway.tier.target.Targets;
 import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tier.timeline.Timelines;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.TargetKeys;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
@@ -235,7 +236,7 @@ public final class TargetAdministration {
             if (layout == Layout.NATIVE && store.capabilities().versions() == Versions.NONE) {
                 throw new TierException("--layout native needs a target that keeps versions; " + VERSIONS);
             }
-            Owner owner = readOnly ? ownerOfOthers(store) : claim(store, known);
+            Owner owner = readOnly ? ownerOfOthers(store, known) : claim(store, known);
             if (request.setting(TargetOptions.DETECT).isPresent()) {
                 // Restores and second sites read the dialect from the marker.
                 TargetOwnership.of(store).rewrite(owner);
@@ -384,7 +385,7 @@ public final class TargetAdministration {
         return checked;
     }
 
-    private TargetRecord put(TargetRecord record, Map<String, String> settings) {
+    TargetRecord put(TargetRecord record, Map<String, String> settings) {
         TargetRecord changed = new TargetRecord(record.name(), record.kind(), record.fingerprint(),
                 record.ownerEpoch(), settings, record.credentials());
         records.put(changed);
@@ -455,26 +456,29 @@ public final class TargetAdministration {
      * @throws TierException if there is no such target, or it does not let itself be claimed
      */
     public synchronized Described takeOver(String name) throws TierException {
-        Target target = target(name);
+        require(name);
         TargetRecord record = records.find(name).orElseThrow();
         try {
             // First, so that no destroyed key is written back.
             open.keys(name).orElseThrow().completeShreds();
-            TargetOwnership ownership = TargetOwnership.of(target.store());
+            TargetOwnership ownership = TargetOwnership.of(open.unfenced(name));
             Owner owner = ownership.takeOver(cluster.value());
             while (owner.epoch() <= record.ownerEpoch()) {
                 // Somebody had removed the marker, so the epochs began anew.
                 owner = ownership.takeOver(cluster.value());
             }
+            List<String> warnings = new ArrayList<>();
+            open.preserveForeignBackups(name, owner).ifPresent(branch -> warnings.add(TargetForks.warning(name, branch)));
             Map<String, String> settings = new HashMap<>(record.settings());
             settings.remove(TargetOptions.READ_ONLY);
             TargetRecord ours = new TargetRecord(name, record.kind(), record.fingerprint(), owner.epoch(), settings,
                     record.credentials());
             records.put(ours);
-            target(name).ownership().prove();
-            return described(ours,
-                    new FormerOwners(target(name), cluster, use.candidates(), use.stream())
-                            .warnings(open.keys(name).orElseThrow()));
+            ownership.confirm(owner);
+            open.claimed(name, owner);
+            warnings.addAll(new FormerOwners(target(name), cluster, use.candidates(), use.stream())
+                    .warnings(open.keys(name).orElseThrow()));
+            return described(ours, warnings);
         } catch (CloudException | IOException | IllegalStateException e) {
             throw new TierException("target " + name + " was not taken over: " + e.getMessage(), e);
         }
@@ -691,10 +695,11 @@ public final class TargetAdministration {
         return List.of();
     }
 
-    private Owner ownerOfOthers(CloudStore store) throws CloudException, TierException {
+    private Owner ownerOfOthers(CloudStore store, Optional<TargetRecord> known) throws CloudException, TierException {
         Owner owner = TargetOwnership.of(store).owner().orElseThrow(() -> new TierException(
                 "it is no target of a Spillway node yet; add it at the primary site first, or leave out --read-only"));
-        if (owner.cluster().equals(cluster.value())) {
+        if (owner.cluster().equals(cluster.value())
+ && known.filter(record -> TargetRequest.isReadOnly(record.settings())).isEmpty()) {
             throw new TierException("it belongs to this site; leave out --read-only");
         }
         return owner;
@@ -718,7 +723,7 @@ public final class TargetAdministration {
         return described(record, List.of());
     }
 
-    private Described described(TargetRecord record, List<String> warnings) {
+    Described described(TargetRecord record, List<String> warnings) {
         return new Described(record, OpenTargets.shownClass(record), providers.of(record).where(record.settings()),
                 open.owner(record), TargetRateLimit.of(record.settings()).text(), open.budget(record),
                 open.rest(record.name()),
@@ -727,6 +732,10 @@ public final class TargetAdministration {
 
     public Optional<OpenTargets.Use> useInCluster(String name) {
         return open.useInCluster(name);
+    }
+
+    public Timelines timelines() {
+        return open.timelines();
     }
 
     public Map<String, Line> lines() {

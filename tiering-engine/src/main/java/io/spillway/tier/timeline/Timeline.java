@@ -1,0 +1,363 @@
+package io.spillway.tier.timeline;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.tier.target.TargetWatch;
+import io.spillway.tier.timeline.TimelineFolder.BranchEnd;
+import io.spillway.tier.timeline.TimelineFolder.Contents;
+import io.spillway.tier.timeline.TimelineFolder.Dispute;
+import io.spillway.tier.timeline.TimelineFolder.Entry;
+import io.spillway.tier.timeline.TimelineFolder.Head;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Proves that no other copy of this appliance has written to one target in one ownership epoch.
+ * <p>
+ * To advance the timeline, the leader stores a new random head in the directory, writes it to the target, and lists
+ * the target's heads. The directory comes first, so a crash never leaves a head that the appliance does not remember.
+ * The listing comes last, so of two copies that advance together at least one sees the other, without conditional
+ * writes. A copy that finds a later head than its own has diverged, and stays fenced for the rest of the epoch.
+ */
+public final class Timeline {
+    /** The ownership checks of one move or one protection round share a listing. */
+    static final Duration CHECK_LEASE = Duration.ofSeconds(5);
+    /** Uploads of packs rely on an advance for this long, so the default protection round needs only its backup's. */
+    static final Duration WRITE_LEASE = Duration.ofMinutes(2);
+    /** An idle appliance advances this often, which outdates its snapshots. */
+    static final Duration HEARTBEAT = Duration.ofMinutes(15);
+    /** Three health checks, at any of which a running original disputes the target. */
+    static final Duration PROBATION = TargetWatch.EVERY.multipliedBy(3);
+    private static final int HEADS_PER_CLEANUP = 8;
+    private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
+
+    private final Timelines all;
+    private final Timelines.Host host;
+    private final String target;
+    private final long epoch;
+    private final String headRow;
+    private final String divergedRow;
+    private final ReentrantLock advancing = new ReentrantLock();
+    private final AtomicLong attempts = new AtomicLong();
+    private volatile TimelineFolder folder;
+    private volatile Optional<Contents> observed = Optional.empty();
+    private volatile OptionalLong lastCheck = OptionalLong.empty();
+    private volatile OptionalLong firstAdvance = OptionalLong.empty();
+    private volatile OptionalLong lastAdvance = OptionalLong.empty();
+    /** The last head that this process has listed without a rival. Written under {@link #advancing}. */
+    private volatile Optional<Head> uncontested = Optional.empty();
+    /** Why the last attempt to advance failed. Written under {@link #advancing}. */
+    private volatile Optional<CloudException> failure = Optional.empty();
+
+    
+
+    Timeline(Timelines all, Timelines.Host host, TargetRecord target, CloudStore store) {
+        this.folder = new TimelineFolder(store, host.cluster());
+        this.all = all;
+        this.host = host;
+        this.target = target.name();
+        this.epoch = target.ownerEpoch();
+        this.headRow = Timelines.row(StateKind.TIMELINES, target);
+        this.divergedRow = Timelines.row(StateKind.DIVERGED_TIMELINES, target);
+    }
+
+    /**
+     * Confirms that this copy may write, and advances an idle timeline.
+     *
+     * @throws CloudException.Refused if it may not
+     */
+    public void confirm() throws CloudException {
+        checkUnlessRecent();
+        if (host.leads().getAsBoolean() && isOlder(lastAdvance, HEARTBEAT) && !advancing.isLocked()) {
+            try {
+                advance();
+            } catch (CloudException e) {
+                // A full target must stay open to audits and recalls. The next write reports the failure.
+                LOG.debug("The timeline of target {} was not advanced: {}", target, e.getMessage());
+            }
+        }
+        requireUndiverged();
+    }
+
+    /** Advances the timeline unless this node has done so recently. */
+    void renewLease() throws CloudException {
+        if (isOlder(lastAdvance, WRITE_LEASE)) {
+            advance();
+        }
+        requireUndiverged();
+    }
+
+    /** Outdates every snapshot that was taken before this call. Callers that wait together share one advance. */
+    void advance() throws CloudException {
+        long attemptsBefore = attempts.get();
+        Optional<CloudException> failureBefore = failure;
+        all.checkAllIfCopied(NamespaceName.of(target));
+        try {
+            advancing.lockInterruptibly();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unavailable(e);
+        }
+        try {
+            if (failure.isPresent() && !failure.equals(failureBefore)) {
+                throw failure.get();
+            }
+            if (attempts.get() == attemptsBefore || failure.isPresent()) {
+                attempts.incrementAndGet();
+                attemptAdvance();
+            }
+        } finally {
+            advancing.unlock();
+        }
+    }
+
+    private void attemptAdvance() throws CloudException {
+        long begun = host.ticker().nanos();
+        try {
+            if (isOlder(lastCheck, WRITE_LEASE)) {
+                check();
+            }
+            requireUndiverged();
+            // Below level 26, an earlier release may lead next, and it keeps no timeline.
+            if (host.levels().current().isAtLeast(FormatLevel.V26)) {
+                if (!all.advanceAtLeader(target, epoch)) {
+                    appendHead();
+                }
+                lastAdvance = OptionalLong.of(begun);
+            }
+            firstAdvance = OptionalLong.of(firstAdvance.orElse(begun));
+            failure = Optional.empty();
+        } catch (CloudException e) {
+            failure = Optional.of(e);
+            throw e;
+        } catch (ObjectStoreException | IOException e) {
+            failure = Optional.of(unavailable(e));
+            throw failure.get();
+        } catch (RuntimeException e) {
+            failure = Optional.of(unavailable(e));
+            throw e;
+        }
+    }
+
+    private void appendHead() throws CloudException, ObjectStoreException {
+        host.barrier().await();
+        Optional<Head> last = remembered();
+        if (last.isPresent() && !last.equals(uncontested)) {
+            // A crash may have interrupted that step. Skipping its number could overtake a rival unseen.
+            var _ = publish(last.get());
+        }
+        // Two machines that resume from one memory image may share the state of their random generators.
+        String entropy = UUID.randomUUID() + " " + System.nanoTime() + " " + host.clock().instant();
+        Head next = new Head(epoch, last.map(Head::sequence).orElse(0L) + 1,
+                host.clock().instant().truncatedTo(ChronoUnit.MILLIS),
+                UUID.nameUUIDFromBytes(entropy.getBytes(StandardCharsets.UTF_8)).toString().replace("-", ""));
+        host.texts().keep(headRow, next.name());
+        Contents contents = publish(next);
+        if (next.sequence() % HEADS_PER_CLEANUP == 0) {
+            cleanUp(contents, next);
+        }
+    }
+
+    private Contents publish(Head head) throws CloudException, ObjectStoreException {
+        if (observed.filter(seen -> seen.entries().containsValue(head)).isEmpty()) {
+            folder.put(head);
+        }
+        Contents contents = observe();
+        Optional<Head> rival = heads(contents).filter(other -> other.sequence() == head.sequence())
+                .filter(other -> !other.equals(head)).findFirst();
+        try {
+            judge(contents, rival);
+        } catch (CloudException.Refused e) {
+            if (uncontested.filter(before -> before.sequence() + 1 == head.sequence()).isPresent()) {
+                // After its next restart, the other copy would take this abandoned head for a rival.
+                deleteIfPossible(contents.refs(head::equals));
+            }
+            throw e;
+        }
+        uncontested = Optional.of(head);
+        return contents;
+    }
+
+    private void cleanUp(Contents contents, Head newest) {
+        deleteIfPossible(contents.refs(entry -> switch (entry) {
+            case Head head -> head.epoch() < epoch || head.sequence() < newest.sequence();
+            case Dispute dispute -> dispute.epoch() < epoch;
+            case BranchEnd _ -> false;
+        }).stream().limit(2 * HEADS_PER_CLEANUP).toList());
+    }
+
+    /** Locked entries, and those that the credentials may not delete, are empty and harm nothing. */
+    private void deleteIfPossible(List<ExactRef> entries) {
+        try {
+            folder.delete(entries);
+        } catch (CloudException e) {
+            LOG.debug("Old entries of the timeline stay in target {}: {}", target, e.getMessage());
+        }
+    }
+
+    void checkUnlessRecent() throws CloudException {
+        if (isOlder(lastCheck, CHECK_LEASE)) {
+            check();
+        }
+    }
+
+    /** Lists the timeline now, and fails if another copy is ahead. */
+    void check() throws CloudException {
+        try {
+            judge(observe(), Optional.empty());
+        } catch (ObjectStoreException e) {
+            throw unavailable(e);
+        }
+    }
+
+    private Contents observe() throws CloudException {
+        Contents contents = folder.list();
+ observed = Optional.of(contents);
+        return contents;
+    }
+
+    private void judge(Contents contents, Optional<Head> rival) throws CloudException, ObjectStoreException {
+        if (contents.all(Head.class).anyMatch(head -> head.epoch() > epoch)) {
+            lastAdvance = OptionalLong.empty();
+            throw new CloudException.Refused("using target " + target, "another node has taken it over; if this node"
+                    + " is the right one, take it back: spillway target take-over " + NamespaceName.local(target));
+        }
+        if (laterHead(contents).isPresent()) {
+            // This node may be a follower or a deposed leader that has not applied its cluster's last head yet.
+            host.barrier().await();
+        }
+        Optional<Head> foreign = laterHead(contents).or(() -> rival);
+        if (foreign.isPresent() && divergedAt().isEmpty()) {
+            host.texts().keep(divergedRow, foreign.get().time().toString());
+        }
+        if (foreign.isPresent() && (!host.machine().isCopy() || firstAdvance.isPresent())) {
+            Optional<Dispute> dispute = ownDispute().filter(own -> !contents.entries().containsValue(own));
+            if (dispute.isPresent()) {
+                folder.put(dispute.get());
+            }
+        }
+        requireUndiverged();
+        lastCheck = OptionalLong.of(host.ticker().nanos());
+    }
+
+    private void requireUndiverged() throws CloudException.Refused {
+        Optional<String> diverged = divergedAt().map(_ -> target).or(() -> all.outdatedIn(NamespaceName.of(target)));
+        if (diverged.isPresent()) {
+            throw new CloudException.Refused("using target " + target, "another copy of this appliance has written to"
+                    + " target " + diverged.get() + ", so this one only reads. For the choices, see: spillway status");
+        }
+    }
+
+    private Optional<Head> laterHead(Contents contents) {
+        long own = remembered().map(Head::sequence).orElse(0L);
+        return heads(contents).filter(head -> head.sequence() > own).findFirst();
+    }
+
+    private Stream<Head> heads(Contents contents) {
+        return contents.all(Head.class).filter(head -> head.epoch() == epoch);
+    }
+
+    /** Returns the last head that this appliance wrote there, also under another name or address of the target. */
+    Optional<Head> remembered() {
+        return host.texts().all(StateKind.TIMELINES.prefix()).entrySet().stream()
+                .flatMap(row -> Entry.parse(row.getValue()).filter(head -> row.getKey().equals(headRow)
+                        || observed.filter(seen -> seen.entries().containsValue(head)).isPresent()).stream())
+                .map(Head.class::cast).filter(head -> head.epoch() == epoch)
+                .max(Comparator.comparingLong(Head::sequence));
+    }
+
+    private Optional<Dispute> ownDispute() {
+        return uncontested.or(this::remembered).map(head -> new Dispute(epoch, head.sequence(), head.time()));
+    }
+
+    /** Returns the time of the first foreign head that this appliance found. */
+    Optional<Instant> divergedAt() {
+        return host.texts().find(divergedRow).map(Instant::parse);
+    }
+
+    /** Forgets the divergence until the target shows it again, so that a lost target does not fence the others. */
+    public void forgetDivergence() throws ObjectStoreException {
+        lastAdvance = OptionalLong.empty();
+        lastCheck = OptionalLong.empty();
+ host.texts().forget(divergedRow);
+    }
+
+    /** Returns whether another copy has written in this epoch or a later one. */
+    public boolean hasForeignHeads() throws CloudException {
+        Contents contents = observe();
+        return divergedAt().isPresent() || laterHead(contents).isPresent()
+                || contents.all(Head.class).anyMatch(head -> head.epoch() > epoch);
+    }
+
+    /** Lets the other copy delete again. */
+    public void withdrawDispute() throws CloudException {
+        long own = remembered().map(Head::sequence).orElse(0L);
+        if (divergedAt().isPresent()) {
+            // The dispute names the head before the remembered one if that one lost.
+            folder.delete(observe().refs(entry -> entry instanceof Dispute dispute && dispute.epoch() == epoch
+                    && (dispute.sequence() == own || dispute.sequence() == own - 1)));
+        }
+    }
+
+    boolean isDisputed() {
+        return observed.stream().flatMap(seen -> seen.all(Dispute.class))
+                .anyMatch(dispute -> dispute.epoch() == epoch);
+    }
+
+    /** Returns why this copy may write but not delete, as of the last listing. */
+    public Optional<String> deletionHold() {
+        if (isDisputed()) {
+            return Optional.of("another copy of this appliance still needs its data; see: spillway status");
+        }
+        if (host.machine().isCopy() && firstAdvance.isPresent() && isOlder(firstAdvance, PROBATION)) {
+            host.machine().accept();
+        }
+        return host.machine().isCopy()
+                ? Optional.of("this data directory was copied or moved, so deletions wait " + PROBATION.toMinutes()
+                        + " minutes in case the original still runs. If it does not, end the wait with:"
+                        + " spillway target take-over " + NamespaceName.local(target))
+                : Optional.empty();
+    }
+
+    /** As {@link OwnershipProof#lastAbandonedTerm}. */
+    public long lastAbandonedTerm() throws CloudException {
+        Optional<Contents> last = observed;
+        return (last.isPresent() ? last.get() : observe()).lastAbandonedTerm();
+    }
+
+    
+
+    private boolean isOlder(OptionalLong nanos, Duration age) {
+        return nanos.isEmpty() || host.ticker().since(nanos.getAsLong()).compareTo(age) >= 0;
+    }
+
+    /** Uses the store that was opened last, which has the current credentials. */
+    void use(CloudStore store) {
+        folder = new TimelineFolder(store, host.cluster());
+    }
+
+    private CloudException unavailable(Exception cause) {
+        return new CloudException.Unavailable("the timeline of target " + target + " cannot be updated now: "
+                + cause.getMessage(), Duration.ofSeconds(1), cause);
+    }
+}

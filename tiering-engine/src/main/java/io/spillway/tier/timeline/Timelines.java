@@ -1,0 +1,176 @@
+package io.spillway.tier.timeline;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.line.pace.Ticker;
+import io.spillway.tier.alarm.Alarm;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The timelines of all targets on one node. A copy that has diverged in one target is fenced in the namespace's others
+ * too, because a restore takes each bucket's newest backup from any of them.
+ */
+public final class Timelines {
+    /** Follows the cluster's ID in the keys of a target. */
+    public static final String FOLDER = "/timeline/";
+    private static final Logger LOG = LoggerFactory.getLogger(Timelines.class);
+
+    private final Host host;
+    private final Supplier<List<TargetRecord>> writable;
+    private final Function<String, Optional<Timeline>> opener;
+    private final Peers.Service<TimelineCalls> leader;
+    /** Holds one for each target and each takeover since the start. */
+    private final Map<Key, Timeline> timelines = new ConcurrentHashMap<>();
+    private final Set<NamespaceName> checked = ConcurrentHashMap.newKeySet();
+
+    private record Key(String target, String fingerprint, long epoch) {}
+
+    /** @param leads whether this node leads the root group */
+    public record Host(ClusterId cluster, KeptTexts texts, ReadBarrier barrier, BooleanSupplier leads, Peers peers,
+            FormatLevels levels, Machine machine, InstantSource clock, Ticker ticker) {}
+
+    public interface ReadBarrier {
+        /** Waits until this node has applied all that its cluster has committed. */
+        void await() throws ObjectStoreException;
+    }
+
+    /** A hint that tells a clone from its original when both remember the same head. */
+    public interface Machine {
+        /** Returns whether the data directory was last used in another place. */
+        boolean isCopy();
+
+        /** Records the present place as the original. */
+        void accept();
+    }
+
+    interface TimelineCalls {
+        boolean advance(String target, long epoch) throws IOException;
+    }
+
+    /**
+     * @param writable lists the targets that this appliance does not just read
+     * @param opener opens a target by its name, and returns its timeline
+     */
+    public Timelines(Host host, Supplier<List<TargetRecord>> writable, Function<String, Optional<Timeline>> opener) {
+        this.host = host;
+        this.writable = writable;
+        this.opener = opener;
+        this.leader = host.peers().register(TimelineCalls.class, (target, epoch) -> host.peers().work(() -> {
+            writable.get().stream().filter(record -> record.name().equals(target) && record.ownerEpoch() == epoch)
+                    .findFirst().flatMap(_ -> opener.apply(target))
+                    .orElseThrow(() -> new IOException("the target was removed or taken over meanwhile")).advance();
+            return true;
+        }));
+    }
+
+    /** Returns the timeline of a target whose store has just been opened. */
+    public Timeline open(TargetRecord target, CloudStore store) {
+        Timeline timeline = timelines.computeIfAbsent(new Key(target.name(), target.fingerprint(), target.ownerEpoch()),
+                _ -> new Timeline(this, host, target, store));
+        timeline.use(store);
+        return timeline;
+    }
+
+    /** Returns false if this node has to advance the timeline itself. */
+    boolean advanceAtLeader(String target, long epoch) throws IOException {
+        return leader.atRoot(node -> node.advance(target, epoch)).isPresent();
+    }
+
+    /** Keeps a clone from claiming an idle target before it has noticed that it is behind in a busy one. */
+    void checkAllIfCopied(NamespaceName namespace) {
+        if (host.machine().isCopy() && !checked.contains(namespace)) {
+            checkAll(namespace);
+            checked.add(namespace);
+        }
+    }
+
+    /** Lists the timelines of a namespace's targets now, so that {@link #diverged} is complete. */
+    public void checkAll(NamespaceName namespace) {
+        for (Timeline timeline : writable.get().stream().map(TargetRecord::name).filter(namespace::contains)
+                .flatMap(name -> opener.apply(name).stream()).toList()) {
+            try {
+                timeline.check();
+            } catch (CloudException e) {
+                LOG.debug("The target's next health check reports this: {}", e.getMessage());
+            }
+        }
+    }
+
+    /** Returns the targets in which this appliance has found another copy's writes. Makes no request. */
+    public List<String> diverged() {
+        Set<String> rows = host.texts().all(StateKind.DIVERGED_TIMELINES.prefix()).keySet();
+        return writable.get().stream().filter(target -> rows.contains(row(StateKind.DIVERGED_TIMELINES, target)))
+                .map(TargetRecord::name).toList();
+    }
+
+    /** Finds a diverged target that this appliance has used before. One that it has just added fences no other. */
+    Optional<String> outdatedIn(NamespaceName namespace) {
+        return diverged().stream().filter(namespace::contains)
+                .filter(name -> opener.apply(name).flatMap(Timeline::remembered).isPresent()).findFirst();
+    }
+
+    /** Returns whether a divergence keeps this appliance from writing to the target. */
+    public boolean isFenced(String target) {
+        return TargetRecords.members(target).stream()
+                .anyMatch(member -> diverged().contains(member) || outdatedIn(NamespaceName.of(member)).isPresent());
+    }
+
+    /** Ends the probation of a copied data directory, since an operator has decided what it is. */
+    public void acceptMachine() {
+        host.machine().accept();
+    }
+
+    static String row(StateKind kind, TargetRecord target) {
+        return kind.prefix() + target.fingerprint() + "/" + target.ownerEpoch();
+    }
+
+    /** Returns an alarm for each diverged or disputed target. Makes no request. */
+    public List<Alarm> alarms() {
+        List<Alarm> alarms = new ArrayList<>();
+        for (TargetRecord target : writable.get()) {
+            String name = NamespaceName.local(target.name());
+            Optional<String> diverged = host.texts().find(row(StateKind.DIVERGED_TIMELINES, target));
+            Timeline timeline = timelines.get(new Key(target.name(), target.fingerprint(), target.ownerEpoch()));
+            if (diverged.isPresent()) {
+                alarms.add(new Alarm("timeline of target " + target.name(), """
+                        The target holds a write of %s that this appliance does not remember. \
+                        Clients are served, but nothing is tiered, backed up or deleted. \
+                        To catch up, stop every copy and restore into a new data directory: spillway backup restore \
+                        --from %s --branch current. To take over with this copy's state: spillway target take-over \
+                        %s. To become a separate appliance: spillway target detach"""
+                        .formatted(Instant.parse(diverged.get()).truncatedTo(ChronoUnit.SECONDS), name, name),
+                        host.clock().instant(), 1));
+            } else if (timeline != null && timeline.isDisputed()) {
+                alarms.add(new Alarm("second writer in target " + target.name(), """
+                        Another copy of this appliance has run, and was fenced. It may be the original, so nothing is \
+                        deleted from the target. On the copy that is production, run: spillway target take-over %s"""
+                        .formatted(name), host.clock().instant(), 1));
+            }
+        }
+        return alarms;
+    }
+}

@@ -1,0 +1,313 @@
+package io.spillway.tier.timeline;
+
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudRef.ExactRef;
+import io.spillway.cloud.api.CloudRemover.Removal;
+import io.spillway.cloud.api.CloudSource;
+import io.spillway.cloud.api.CloudSource.BytesSource;
+import io.spillway.cloud.api.CloudStore;
+import io.spillway.cloud.api.ForwardingCloudStore;
+import io.spillway.cloud.api.Listing;
+import io.spillway.cloud.api.StoredObject;
+import io.spillway.cloud.api.TargetCapabilities;
+import io.spillway.cloud.api.UploadJournal;
+import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
+import io.spillway.cloud.api.memory.InMemoryCloudStore;
+import io.spillway.cloud.api.owner.Owner;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.tier.alarm.Alarm;
+import io.spillway.tier.backup.BackupKeys;
+import io.spillway.tier.backup.BackupName;
+import io.spillway.tier.target.TargetWatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Copies of one appliance share targets that, like B2, keep versions and decide no conditions. */
+class TimelineTest {
+    private static final ClusterId CLUSTER = new ClusterId(UUID.randomUUID());
+
+    private final Map<String, CloudStore> targets = new TreeMap<>(Map.of("cold", store(), "idle", store()));
+    private final Appliance original = new Appliance(new KeptTexts.InMemoryTexts(), false);
+    private final AtomicInteger keys = new AtomicInteger();
+
+    private interface Hook {
+        void run() throws CloudException;
+    }
+
+    private static CloudStore store() {
+        return new InMemoryCloudStore(TargetCapabilities.Versions.KEPT, Set.of(CloudStore.PutCondition.Kind.ALWAYS),
+                Clock.systemUTC());
+    }
+
+    private final class Appliance implements Timelines.Machine {
+        final KeptTexts texts;
+        final Timelines timelines;
+        boolean copy;
+        long nanos;
+        long epoch = 1;
+        FormatLevel level = FormatLevel.V26;
+        /** Runs before and after each upload and listing. */
+        Hook hook = () -> {};
+
+        Appliance(KeptTexts texts, boolean copy) {
+            this.texts = texts;
+            this.copy = copy;
+            timelines = new Timelines(new Timelines.Host(CLUSTER, texts, () -> {}, () -> true, Peers.NONE, () -> level,
+                    this, Clock.systemUTC(), () -> nanos), () -> targets.keySet().stream().map(this::record).toList(),
+                    name -> Optional.of(timeline(name)));
+        }
+
+        TargetRecord record(String name) {
+            return new TargetRecord(name, "memory", name, epoch, Map.of(), Map.of());
+        }
+
+        Timeline timeline(String name) {
+            return timelines.open(record(name), new ForwardingCloudStore(targets.get(name)) {
+                @Override
+                public StoredObject put(CloudKey key, CloudSource source, CloudStore.PutCondition condition, UploadJournal journal)
+                        throws CloudException, IOException {
+                    hook.run();
+                    StoredObject stored = super.put(key, source, condition, journal);
+                    hook.run();
+                    return stored;
+                }
+
+                @Override
+                public Listing list(String prefix, Listing.ListCursor after, int limit) throws CloudException {
+                    hook.run();
+                    Listing page = super.list(prefix, after, limit);
+                    hook.run();
+                    return page;
+                }
+            });
+        }
+
+        CloudStore fenced(String name) {
+            return new FencedCloudStore(targets.get(name), CLUSTER, timeline(name));
+        }
+
+        ExactRef put(String target, String key) throws CloudException, IOException {
+            return fenced(target).put(new CloudKey(CLUSTER + key), new BytesSource(new byte[1]),
+                    CloudStore.PutCondition.ALWAYS, new InMemoryUploadJournal()).ref();
+        }
+
+        boolean backsUp(String target) {
+            try {
+                put(target, "/backups/namespace/" + new BackupName(keys.incrementAndGet(), epoch, 1));
+                return true;
+            } catch (CloudException | IOException _) {
+                return false;
+            }
+        }
+
+        boolean deletes(ExactRef pack) {
+            try {
+                return fenced("cold").delete(List.of(pack)).getFirst() instanceof Removal.Gone;
+            } catch (CloudException _) {
+                return false;
+            }
+        }
+
+        /** Starts a copy of the directory, on a machine that is or is not recognised as another one. */
+        Appliance snapshot(boolean recognised) {
+            var copied = new KeptTexts.InMemoryTexts();
+            texts.all("").forEach(copied::keep);
+            return new Appliance(copied, recognised);
+        }
+
+        void atStep(int step, Hook action) {
+            var steps = new AtomicInteger();
+            hook = () -> {
+                if (steps.getAndIncrement() == step) {
+                    action.run();
+                }
+            };
+        }
+
+        List<String> alarms() {
+            return timelines.alarms().stream().map(Alarm::subject).toList();
+        }
+
+        @Override
+        public boolean isCopy() {
+            return copy;
+        }
+
+        @Override
+        public void accept() {
+            copy = false;
+        }
+    }
+
+    private List<Listing.Item> contents() throws CloudException {
+        return targets.get("cold").listAll("", 1000);
+    }
+
+    @Test
+    void anOutdatedCloneChangesNoTargetAndLeavesTheOriginalAlone() throws Exception {
+        ExactRef pack = original.put("cold", "/a.pack");
+        Appliance clone = original.snapshot(true);
+        assertThat(original.backsUp("cold")).isTrue();
+        List<Listing.Item> before = contents();
+
+        assertThat(clone.backsUp("idle")).isFalse();
+        assertThat(clone.backsUp("cold")).isFalse();
+        assertThat(clone.deletes(pack)).isFalse();
+        assertThatThrownBy(() -> clone.put("cold", "/b.pack")).hasMessageContaining("another copy");
+
+        assertThat(contents()).isEqualTo(before);
+        assertThat(clone.snapshot(true).alarms()).containsExactly("timeline of target cold");
+        assertThat(original.deletes(pack)).isTrue();
+        assertThat(original.alarms()).isEmpty();
+    }
+
+    @Test
+    void aMemoryImageThatBelievesInItsLeaseNeitherDeletesNorBacksUp() throws Exception {
+        ExactRef pack = original.put("cold", "/a.pack");
+        Appliance running = original.snapshot(false);
+        assertThat(running.backsUp("cold")).isTrue();
+
+        assertThat(original.deletes(pack)).isFalse();
+        assertThat(original.backsUp("cold")).isFalse();
+        assertThat(running.backsUp("cold")).isTrue();
+    }
+
+    @Test
+    void aCloneThatWritesFirstDeletesNothingWhileTheOriginalDisputesIt() throws Exception {
+        ExactRef pack = original.put("cold", "/a.pack");
+        Appliance clone = original.snapshot(true);
+        assertThat(clone.backsUp("cold")).isTrue();
+        assertThat(clone.deletes(pack)).isFalse();
+
+        original.nanos += TargetWatch.EVERY.toNanos();
+        assertThatThrownBy(original.timeline("cold")::confirm).isInstanceOf(CloudException.Refused.class);
+        clone.nanos += Timeline.PROBATION.toNanos();
+        assertThat(clone.deletes(pack)).isFalse();
+        assertThat(clone.alarms()).containsExactly("second writer in target cold");
+
+        original.timeline("cold").withdrawDispute();
+        assertThat(clone.deletes(pack)).isTrue();
+        assertThat(clone.alarms()).isEmpty();
+    }
+
+    @Test
+    void anIdleOriginalOutdatesItsSnapshots() throws Exception {
+        original.timeline("cold").confirm();
+        Appliance clone = original.snapshot(true);
+        original.nanos += Timeline.HEARTBEAT.toNanos();
+        original.timeline("cold").confirm();
+
+        assertThat(clone.backsUp("cold")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aCrashOrALostAnswerAtAnyStepRaisesNoAlarm(int step) {
+        assertThat(original.backsUp("cold")).isTrue();
+        for (boolean restarts : List.of(false, true)) {
+            original.atStep(step, () -> {
+                throw new CloudException.Unavailable("cut off", Duration.ZERO);
+            });
+            assertThat(original.backsUp("cold")).isFalse();
+
+            Appliance next = restarts ? original.snapshot(false) : original;
+            assertThat(next.backsUp("cold")).isTrue();
+            assertThat(next.alarms()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void ofTwoCopiesThatAdvanceTogetherExactlyOneGoesOn(int step) {
+        assertThat(original.backsUp("cold")).isTrue();
+        Appliance clone = original.snapshot(false);
+        var cloneWrote = new AtomicBoolean();
+        original.atStep(step, () -> cloneWrote.set(clone.backsUp("cold")));
+
+        boolean originalWrote = original.backsUp("cold");
+
+        assertThat(originalWrote).isNotEqualTo(cloneWrote.get());
+        assertThat(original.snapshot(false).backsUp("cold")).isEqualTo(originalWrote);
+        assertThat(clone.snapshot(false).backsUp("cold")).isEqualTo(cloneWrote.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aSnapshotFromTheMiddleOfAnAdvanceIsOutdatedByTheNext(int step) {
+        assertThat(original.backsUp("cold")).isTrue();
+        var clone = new AtomicReference<Appliance>();
+        original.atStep(step, () -> clone.set(original.snapshot(false)));
+        assertThat(original.backsUp("cold")).isTrue();
+        assertThat(original.backsUp("cold")).isTrue();
+
+        assertThat(clone.get().backsUp("cold")).isFalse();
+    }
+
+    @Test
+    void level25WritesNoTimelineButHeedsOne() throws Exception {
+        original.level = FormatLevel.V25;
+        assertThat(original.backsUp("cold")).isTrue();
+        assertThat(contents()).hasSize(1);
+        assertThat(original.texts.all("")).isEmpty();
+
+        assertThat(original.snapshot(false).backsUp("cold")).isTrue();
+        original.nanos += Timeline.WRITE_LEASE.toNanos();
+        assertThat(original.backsUp("cold")).isFalse();
+    }
+
+    @Test
+    void aBackupCostsOneUploadAndOneListingAndOldHeadsAreRemoved() throws Exception {
+        assertThat(original.backsUp("cold")).isTrue();
+        var hooks = new AtomicInteger();
+        original.hook = hooks::incrementAndGet;
+        for (int i = 0; i < 50; i++) {
+            assertThat(original.backsUp("cold")).isTrue();
+            original.put("cold", "/" + i + ".pack");
+        }
+
+        assertThat(hooks.get() / 2).isEqualTo(100);
+        assertThat(targets.get("cold").listAll(CLUSTER + Timelines.FOLDER, 1000)).hasSizeLessThan(9);
+    }
+
+    @Test
+    void aTakeoverHidesTheOtherBranchFromItsNewOwnerUntilItIsDeleted() throws Exception {
+        assertThat(original.backsUp("cold")).isTrue();
+        Appliance reverted = original.snapshot(true);
+        assertThat(original.backsUp("cold")).isTrue();
+        assertThat(original.timeline("cold").hasForeignHeads()).isFalse();
+        assertThat(reverted.timeline("cold").hasForeignHeads()).isTrue();
+        var branches = new BackupBranches(targets.get("cold"), CLUSTER);
+
+        assertThat(branches.abandonCurrent(new Owner(CLUSTER.value(), ++reverted.epoch), Instant.now())).contains("epoch-1");
+        assertThat(reverted.backsUp("cold")).isTrue();
+
+        assertThat(original.backsUp("cold")).isFalse();
+        assertThat(reverted.fenced("cold").listAll(BackupKeys.all(CLUSTER), 1)).hasSize(1);
+        assertThat(branches.view(branches.all().getFirst()).listAll(BackupKeys.all(CLUSTER), 1)).hasSize(2);
+        branches.delete(branches.all().getFirst());
+        assertThat(branches.summarise()).singleElement().satisfies(left -> assertThat(left.bytes()).isOne());
+    }
+}
