@@ -200,7 +200,7 @@ public final class Auditor {
         Optional<String> waits = audits ? audit(target, state, stopped) : Optional.empty();
         state.troubles(troubles(target.name(), state));
         if (audits) {
-            if (!doubted.equals(state.doubtful())) {
+            if (waits.isEmpty() && !doubted.equals(state.doubtful())) {
                 keep(target, state);
                 ports.backups().publishFindings(target);
             }

@@ -120,12 +120,12 @@ public final class Claims {
     private Claim withSegments(Claim own, SegmentBuckets.Found found, Set<ContainerRef> visited)
             throws ObjectStoreException {
         Claim all = own.withdraw(found.incomplete());
-        for (Map.Entry<ContainerRef, Generation> example : found.examples().entrySet()) {
-            Optional<ContainerEntry> home = readability.candidates().container(example.getKey());
-            if (home.isPresent() && visited.add(example.getKey())) {
-                Claim other = of(home.get(), visited);
+        for (Map.Entry<ContainerEntry, Generation> example : found.examples().entrySet()) {
+            ContainerEntry home = example.getKey();
+ if (visited.add(home.ref())) {
+                Claim other = of(home, visited);
                 all = all.and(other).withdraw(other.withdrawn.map(why -> "the segments of large objects such as "
-                        + Shell.quote(example.getValue().key().value()) + " are in bucket " + home.get().name().local()
+                        + Shell.quote(example.getValue().key().value()) + " are in bucket " + home.name().local()
                         + ": " + why));
             }
         }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -17,17 +16,20 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent.Generation;
 
 /**
- * The other buckets in which one bucket's large objects have segments. It reads all manifests once, and afterwards only
+ * The buckets in which one bucket's large objects have segments. It reads all manifests once, and afterwards only
  * those that have changed.
  */
 final class SegmentBuckets {
     /** Tiered manifests take a request each. The next call continues. */
     private static final Duration TIME_SLICE = Duration.ofSeconds(2);
 
-    private final Segments segments;
+    /** Clients choose the names in a manifest. */
+ private static final int MAX_CONTAINERS = 1000;
+
+ private final Segments segments;
     private final ContainerEntry bucket;
-    /** One manifest for each of those buckets. */
-    private final Map<ContainerRef, Generation> examples = new LinkedHashMap<>();
+    /** One manifest for each container. They go by name, since a container may be created after its manifest. */
+ private final Map<String, Generation> examples = new LinkedHashMap<>();
     private Optional<Instant> since = Optional.empty();
     private Optional<ObjectKey> cursor = Optional.empty();
     private Instant passBegun = Instant.EPOCH;
@@ -40,12 +42,16 @@ final class SegmentBuckets {
     }
 
     /** @param incomplete why there may be more */
-    record Found(Map<ContainerRef, Generation> examples, Optional<String> incomplete) {}
+    record Found(Map<ContainerEntry, Generation> examples, Optional<String> incomplete) {}
 
     /** @param now the position of the bucket's last change */
     synchronized Found find(long now, Readability readability) throws ObjectStoreException {
         Optional<String> incomplete = now == position ? Optional.empty() : scan(now, readability);
-        return new Found(new LinkedHashMap<>(examples), incomplete);
+        Map<ContainerEntry, Generation> homes = new LinkedHashMap<>();
+        for (Map.Entry<String, Generation> example : examples.entrySet()) {
+            segments.bucketOf(bucket.account(), example.getKey()).ifPresent(home -> homes.put(home, example.getValue()));
+        }
+        return new Found(homes, incomplete);
     }
 
     private Optional<String> scan(long now, Readability readability) throws ObjectStoreException {
@@ -62,10 +68,11 @@ final class SegmentBuckets {
                 if (System.nanoTime() - deadline > 0) {
                     return Optional.of("the segments of its large objects are still being located");
                 }
-                try {
-                    segments.named(bucket, version).forEach(segment -> segment.bucket()
-                            .filter(other -> !other.equals(bucket.ref()))
-                            .ifPresent(other -> examples.put(other, version)));
+                if (examples.size() > MAX_CONTAINERS) {
+ return Optional.of("its large objects have segments in more than " + MAX_CONTAINERS + " containers");
+ }
+ try {
+                    segments.named(bucket, version).forEach(segment -> examples.put(segment.container(), version));
                 } catch (ObjectStoreException e) {
                     // A manifest that is lost itself is counted as such.
                     if (readability.losses(bucket, List.of(manifest)).isEmpty()) {

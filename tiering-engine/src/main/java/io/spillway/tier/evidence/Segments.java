@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.LargeObjects;
 import io.spillway.cluster.api.object.LargeObjects.Segment;
@@ -41,9 +43,10 @@ public record Segments(Candidates candidates, LargeObjects manifests) {
         return stat.attributes().system(ObjectFilters.MANIFEST).isPresent();
     }
 
-    /** Empty if the segment's container does not exist. */
-    public Optional<ContainerEntry> bucketOf(Segment segment) throws ObjectStoreException {
-        return segment.bucket().isEmpty() ? Optional.empty() : candidates.container(segment.bucket().get());
+    /** Empty if the container does not exist. */
+    public Optional<ContainerEntry> bucketOf(AccountName owner, String container) throws ObjectStoreException {
+        Optional<ContainerRef> bucket = manifests.bucket(owner, container);
+        return bucket.isEmpty() ? Optional.empty() : candidates.container(bucket.get());
     }
 
     /** The current objects at a segment's key, or under its prefix. */
@@ -82,7 +85,7 @@ public record Segments(Candidates candidates, LargeObjects manifests) {
     private void collect(ContainerEntry bucket, Generation version, int depth, Content content)
             throws ObjectStoreException {
         for (Segment segment : depth < MAX_DEPTH ? named(bucket, version) : List.<Segment>of()) {
-            Optional<ContainerEntry> home = bucketOf(segment);
+            Optional<ContainerEntry> home = bucketOf(segment.owner(), segment.container());
             List<Candidate> objects = home.isPresent() ? current(home.get(), segment) : List.of();
             if (home.isEmpty() || !satisfy(home.get(), objects, segment)) {
                 content.missing.add(segment.container() + "/" + segment.key());

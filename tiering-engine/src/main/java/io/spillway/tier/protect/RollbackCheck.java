@@ -114,7 +114,7 @@ final class RollbackCheck {
 
     private Optional<String> segmentFault(Segment segment, Set<Segment> visited, int depth)
             throws ObjectStoreException {
-        Optional<ContainerEntry> home = segments.bucketOf(segment);
+        Optional<ContainerEntry> home = segments.bucketOf(segment.owner(), segment.container());
         if (home.isEmpty()) {
             return Optional.of("segments were in the deleted container " + segment.container()
                     + "; roll that back first, then repeat this rollback");

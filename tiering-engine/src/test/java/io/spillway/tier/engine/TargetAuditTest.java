@@ -35,6 +35,7 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Grade;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
@@ -45,6 +46,7 @@ import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
 import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
@@ -181,7 +183,11 @@ class TargetAuditTest extends EngineScenario {
     }
 
     private List<Version> lost() throws Exception {
-        return node.directory().objects().unreadable(node.bucket().ref(), Optional.empty()).versions();
+        return new LostVersions(node.engine().readability()).page(Optional.empty()).versions().stream()
+ .map(lost -> new RemoteObjects.Version(lost.version().key(), lost.version().version(), lost.version().length(),
+ lost.loss().target().orElseThrow(), new RemoteObjects.Doubt(
+ RemoteObjects.Cause.valueOf(lost.loss().kind().name()), lost.loss().since().orElseThrow())))
+ .toList();
     }
 
     private List<Alarm> alarms() {

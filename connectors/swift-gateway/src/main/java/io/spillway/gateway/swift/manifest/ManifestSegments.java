@@ -57,7 +57,12 @@ public record ManifestSegments(ObjectReader store, ContainerNames names,
         return segments;
     }
 
-    private LargeObjects.Segment resolve(SwiftPath path, Optional<String> hash) throws ObjectStoreException {
-        return new LargeObjects.Segment(path.container(), names.find(path).flatMap(buckets), path.object(), hash);
+    private static LargeObjects.Segment resolve(SwiftPath path, Optional<String> hash) {
+        return new LargeObjects.Segment(path.account(), path.container(), path.object(), hash);
+    }
+
+    @Override
+    public Optional<ContainerRef> bucket(AccountName owner, String container) throws ObjectStoreException {
+        return names.find(new SwiftPath(owner, container, "")).flatMap(buckets);
     }
 }

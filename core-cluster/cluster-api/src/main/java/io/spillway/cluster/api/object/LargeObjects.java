@@ -11,7 +11,13 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 /** Resolves the manifests of Swift large objects, whose content is in other objects. */
 public interface LargeObjects {
     /** For a store without manifests. */
-    LargeObjects NONE = (_, _, _) -> List.of();
+    LargeObjects NONE = new LargeObjects() {
+    };
+
+    /** The bucket that has this Swift name now. */
+    default Optional<ContainerRef> bucket(AccountName owner, String container) throws ObjectStoreException {
+        return Optional.empty();
+    }
 
     /**
      * Returns the segments that one version of a manifest names, whether or not they exist. A static manifest is read,
@@ -19,18 +25,19 @@ public interface LargeObjects {
      *
      * @throws ObjectStoreException if the manifest cannot be read
      */
-    List<Segment> segments(AccountName owner, ObjectRef manifest, ObjectAttributes attributes)
-            throws ObjectStoreException;
+    default List<Segment> segments(AccountName owner, ObjectRef manifest, ObjectAttributes attributes)
+ throws ObjectStoreException {
+ return List.of();
+ }
 
     /**
      * One segment of a static large object, or all segments of a dynamic one.
      *
      * @param container the Swift name
-     * @param bucket empty if the container does not exist
      * @param key the prefix, for a dynamic large object
      * @param hash the start of the ETag that the segment must have; empty for a dynamic large object
      */
-    record Segment(String container, Optional<ContainerRef> bucket, String key, Optional<String> hash) {
+    record Segment(AccountName owner, String container, String key, Optional<String> hash) {
         public boolean matches(ObjectKey other) {
             return hash.isPresent() ? other.value().equals(key) : other.value().startsWith(key);
         }

@@ -93,11 +93,7 @@ public interface RemoteObjects {
     /** Keeps what became of proofs. A note of an object that is gone changes nothing. */
     void note(ContainerRef container, List<Note> notes) throws ObjectStoreException;
 
-    /**
-     * Versions behind {@code after}, in key order, whose only bytes or protecting copy are in remote objects whose last proof failed. A page may
-     * be empty and not the last.
-     */
-    Unreadable unreadable(ContainerRef container, Optional<ObjectKey> after) throws ObjectStoreException;
+    
 
     /**
      * One that versions point to, or that a note of garbage keeps.
@@ -145,7 +141,7 @@ public interface RemoteObjects {
      */
     record Note(long id, String key, Proof proof) {}
 
-    /** A page of versions that cannot be read. */
+    /** A page of versions that cannot be read, for which only nodes of format 25 ask. */
     record Unreadable(List<Version> versions, Optional<ObjectKey> next) {
         public Unreadable {
             versions = List.copyOf(versions);

@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -78,10 +77,7 @@ final class DirectoryRemoteObjects implements RemoteObjects {
         }
     }
 
-    @Override
-    public Unreadable unreadable(ContainerRef container, Optional<ObjectKey> after) throws ObjectStoreException {
-        return router.read(container, reads -> reads.unreadable(after));
-    }
+    
 
     @Override
     public OptionalLong lastChangeIfLocking(ContainerRef container) throws ObjectStoreException {

@@ -300,7 +300,7 @@ class ManyGroupsTest {
                 retained.next(), copies,
                 engine.keyOf(bucket, copies.getFirst().owner()), engine.recount(bucket), engine.quota(bucket),
                 engine.usage(bucket),
-                engine.expiry().aside(bucket), engine.remoteObjects().unreadable(bucket, Optional.empty()));
+                engine.expiry().aside(bucket), engine.remoteObjects().doubtful(bucket, 0, 10));
     }
 
     private Node leaderOf(int group) throws Exception {
