@@ -25,6 +25,10 @@
 @if(bucket.lost().versions() > 0)<p class="notice bad">Damaged, so that a restore would not bring them: ${Words.count(bucket.lost().versions(), "version")}@if(bucket.evidence() != null) (<span class="key">${String.join(", ", bucket.evidence().lostKeys())}</span>)@endif. See <code>spillway object lost</code>.</p>@endif
 @if(wave != null)
 <p class="notice bad key" id="wave"><strong>An unusual wave:</strong> ${ChangeChart.changes(wave.overwrites(), wave.deletes())} by access key <code>${wave.accessKey()}</code>, beginning at ${Words.second(wave.before())}. If nobody meant it, revoke the key first. <a href="${new PastFolder(home, wave.before(), "").open("")}">Browse the bucket before the wave</a></p>
+<div class="deeds"><button data-dialog="dismiss">Dismiss the wave…</button></div>
+@template.part.operatorDialog(visit = visit, id = "dismiss", title = "Dismiss the wave", action = home + "/dismiss", label = "These changes were meant", look = "main", content = @`
+<p>The alarm ends, and the start of the wave is forgotten. The history stays, so the bucket can still be rolled back.</p>
+`)
 @endif
 <div id="now" hx-get="${home}?refresh&range=${chart.range()}" hx-trigger="every 10s" hx-select="#now" hx-swap="outerHTML">
 <p>@template.protect.state(bucket = bucket) Losing this site now would lose: <strong>${Words.timed(bucket.wouldLose())}</strong>.</p>

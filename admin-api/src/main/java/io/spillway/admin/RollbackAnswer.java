@@ -15,18 +15,19 @@ import org.jspecify.annotations.Nullable;
  * @param undo the time to which a rollback undoes this one; absent until it has started
  * @param copyCost of reading the objects that locks force to be copied, if all of them are in the bucket's dearest target
  * @param reasons the first causes for which keys count as gone
+ * @param warning present if a wrong clock makes {@code to} ambiguous
  */
 @Serdeable
 public record RollbackAnswer(String id, String bucket, Instant to, String prefix, boolean exact, boolean deletedBucket,
         boolean byVersions, String state, @Nullable String problem, @Nullable Instant undo, Keys planned, Keys done,
-        @Nullable String copyCost, @Nullable List<String> reasons) {
+        @Nullable String copyCost, @Nullable List<String> reasons, @Nullable String warning) {
 
     /** The constructor of format 25. */
     public RollbackAnswer(String id, String bucket, Instant to, String prefix, boolean exact, boolean deletedBucket,
             boolean byVersions, String state, @Nullable String problem, @Nullable Instant undo, Keys planned, Keys done,
             @Nullable String copyCost) {
         this(id, bucket, to, prefix, exact, deletedBucket, byVersions, state, problem, undo, planned, done, copyCost,
-                null);
+                null, null);
     }
 
     /**

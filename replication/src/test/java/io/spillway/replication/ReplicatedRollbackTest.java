@@ -3,7 +3,9 @@ package io.spillway.replication;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -11,9 +13,13 @@ import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.engine.DirectoryStream;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.line.TransferMemory;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,9 +54,94 @@ class ReplicatedRollbackTest extends TwoSites {
         return moment;
     }
 
+    private void promote(SiteOnDisk site) throws Exception {
+        site.pair().promote(false);
+        history = site.node().directory().history();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theHistorySurvivesSwitchoverAndFailback(boolean versioned) throws Exception {
+        if (versioned) {
+            a.store().setVersioning(SiteOnDisk.context(), new ContainerName(BUCKET), Versioning.ENABLED);
+        }
+        Map<Instant, List<String>> moments = new LinkedHashMap<>();
+        int seed = 10;
+        for (SiteOnDisk primary : List.of(a, b)) {
+            SiteOnDisk secondary = primary.equals(a) ? b : a;
+            moments.put(moment(), primary.contents(BUCKET));
+            primary.put(BUCKET, "k1", bytes(100_000, ++seed));
+            primary.put(BUCKET, "new" + seed, bytes(10, seed));
+            primary.delete(BUCKET, "k" + (seed - 9), Optional.empty());
+            primary.store().tag(SiteOnDisk.context(), ObjectRef.current(new ContainerName(BUCKET), new ObjectKey("k0")),
+                    new Tags(Map.of("n", "v" + seed)));
+            awaitEqual(primary, secondary, BUCKET);
+            if (!versioned) {
+                moments.put(moment(), primary.contents(BUCKET));
+                primary.rename(BUCKET, "k1", "renamed");
+            }
+            moments.put(moment(), primary.contents(BUCKET));
+
+            promote(secondary);
+            for (Map.Entry<Instant, List<String>> then : moments.entrySet()) {
+                assertThat(history.state(bucket).covers(then.getKey())).isTrue();
+                rollBack(then.getKey());
+                assertThat(secondary.contents(BUCKET)).isEqualTo(then.getValue());
+                awaitEqual(secondary, primary, BUCKET);
+            }
+        }
+    }
+
+    /** Carries one section to the secondary, which is cut off. */
+    private void sendSection(int mostBytes) throws Exception {
+        DirectoryStream there = b.node().directory().stream();
+        there.take(bucket, a.node().directory().stream().next(bucket, new Section.Ask(Section.SITE,
+                there.standing(bucket), List.of(), Map.of(), Map.of(), mostBytes, 0, Optional.empty())).orElseThrow(),
+                List.of());
+    }
+
+    @Test
+    void aVersionThatNeverReachedThePromotedSiteIsReportedAsGone() throws Exception {
+        b.cutOff();
+        a.put(BUCKET, "brief", bytes(10, 1));
+        Instant between = moment();
+        a.put(BUCKET, "brief", bytes(10, 2));
+        sendSection(100_000);
+        b.pair().promote(true);
+
+        History promoted = b.node().directory().history();
+        assertThat(promoted.state(bucket).covers(between)).isTrue();
+        assertThat(promoted.differences(bucket, between, "", Optional.empty()).steps())
+                .extracting(History.Step::action).containsExactly(History.Action.GONE);
+    }
+
+    @Test
+    void aFailoverInTheMiddleOfABacklogStartsTheHistoryAgain() throws Exception {
+        b.cutOff();
+        a.put(BUCKET, "k0", bytes(10, 1));
+        Instant between = moment();
+        a.delete(BUCKET, "k0", Optional.empty());
+        sendSection(1);
+        b.pair().promote(true);
+
+        assertThat(b.node().directory().history().state(bucket).covers(between)).isFalse();
+    }
+
+    @Test
+    void aPurgeReachesTheSecondary() throws Exception {
+        History secondary = b.node().directory().history();
+        a.delete(BUCKET, "k1", Optional.empty());
+        awaitEqual(a, b, BUCKET);
+        assertThat(secondary.totals(bucket).kept().versions()).isOne();
+
+        history.purge(bucket, moment());
+        SiteOnDisk.await("the purge", () -> secondary.totals(bucket).kept().versions() == 0);
+    }
+
     private void rollBack(Instant to) throws Exception {
         var _ = history.rollBack(bucket, to, Long.MAX_VALUE,
-                history.differences(bucket, to, "", Optional.empty()).steps().stream().map(History.Step::key).toList());
+                history.differences(bucket, to, "", Optional.empty()).steps().stream().map(History.Step::key).toList(),
+                "test");
     }
 
     @Test
@@ -87,6 +178,7 @@ class ReplicatedRollbackTest extends TwoSites {
         SiteOnDisk.await("the secondary deletes the bucket",
                 () -> b.node().directory().findContainer(new ContainerName(BUCKET)).isEmpty());
         if (secondaryHasDroppedIt) {
+            b.node().directory().history().purge(bucket, moment());
             SiteOnDisk.await("the secondary drops the bucket", () -> {
                 int _ = b.node().collector().run();
                 b.node().directory().driveOn();

@@ -30,6 +30,11 @@ public final class ProtectionCalls {
         return Call.get(ProtectionAnswer.Listing.class, "/v1/protection/%s/objects", bucket).with(query);
     }
 
+    /** Ends the bucket's wave of overwrites or deletes, if it has one. */
+    public static Call<ProtectionAnswer> dismissWave(String bucket) {
+        return Call.post(ProtectionAnswer.class, "/v1/protection/%s/dismiss", bucket);
+    }
+
     public static Call<ProtectionAnswer> purge(String bucket, Instant before) {
         return Call.post(ProtectionAnswer.class, "/v1/protection/%s/purge", bucket)
                 .with(Map.of("before", before.toString()));

@@ -115,6 +115,15 @@ class ProtectionController {
                 "\"" + field + "\" is missing; write a time like 2026-12-24T18:00:00Z"));
     }
 
+    /** Ends the alarm about a wave of overwrites or deletes that were meant. The history stays. */
+    @Post("/{bucket}/dismiss")
+    @Needs(Role.OPERATOR)
+    ProtectionAnswer dismiss(String bucket) throws ObjectStoreException, JobRefusedException {
+        ProtectionReport.Found found = find(bucket);
+        rollbacks.dismissWave(found.bucket());
+        return report.answer(found);
+    }
+
     /** Destroys what was overwritten or deleted before a time, also in deleted buckets of this name. */
     @Post("/{bucket}/purge")
     @Needs(Role.OPERATOR)

@@ -110,8 +110,10 @@ class RollbackController {
         Rollback.Selection what = job.selection();
         boolean byVersions = false;
         Optional<String> cost = Optional.empty();
+        Optional<String> warning = Optional.empty();
         try {
             byVersions = !history.state(what.container()).covers(what.moment());
+            warning = jobs.clockWarning(what);
             cost = job.planned().copiedBytes() == 0 ? Optional.empty() : copyCost(job);
         } catch (ObjectStoreException _) {
             // The job itself says so if its bucket cannot be read.
@@ -120,7 +122,7 @@ class RollbackController {
                 what.deleted(),
                 byVersions, job.state().label(), job.problem().orElse(null), job.started().orElse(null),
                 keys(job.planned()),
-                keys(job.done()), cost.orElse(null), job.reasons());
+                keys(job.done()), cost.orElse(null), job.reasons(), warning.orElse(null));
     }
 
     private Optional<String> copyCost(Rollback job) throws ObjectStoreException {

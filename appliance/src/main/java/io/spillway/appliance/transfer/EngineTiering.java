@@ -10,6 +10,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.engine.TieringEngine;
@@ -21,7 +22,7 @@ import io.spillway.transfer.bucket.Tiering;
 
 /** The policies and the tiering engine, as imports use them. */
 public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, TieringEngine engine,
-        ContainerEntries containers, Supplier<Capacity> disks, Clock clock) implements Tiering {
+        Transitions transitions, ContainerEntries containers, Supplier<Capacity> disks, Clock clock) implements Tiering {
     @Override
     public List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException {
         List<PolicyVersion> governing = new ArrayList<>();
@@ -55,6 +56,12 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
         if (entry.isPresent()) {
             engine.releaseEarly(entry.get().ref(), prefix);
         }
+    }
+
+    @Override
+    public boolean hasOpenMoves(ContainerName bucket) throws ObjectStoreException {
+        Optional<Candidates.ContainerEntry> entry = find(bucket);
+        return entry.isPresent() && !transitions.open(entry.get().ref(), Optional.empty(), 1).isEmpty();
     }
 
     @Override

@@ -50,7 +50,7 @@ final class TransferFactory {
 
     @Singleton
     Tiering tiering(PolicyRegistry policies, PolicyScheduler scheduler, TieringEngine engine, LocalCapacity capacity) {
-        return new EngineTiering(policies, scheduler, engine, cluster.directory(),
+        return new EngineTiering(policies, scheduler, engine, cluster.directory().transitions(), cluster.directory(),
                 () -> {
                     PoolUse usable = capacity.usable();
                     return new Tiering.Capacity(usable.total(), usable.free());

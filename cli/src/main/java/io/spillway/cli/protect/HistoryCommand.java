@@ -78,6 +78,17 @@ public final class HistoryCommand extends ConsoleCommand {
                 PrintableWriter.line(entry.key()));
     }
 
+    @Command(description = {"Ends the alarm about a wave of overwrites or deletes that were meant.",
+            "The history stays, so the bucket can still be rolled back."}, footer = {"%nExample:",
+                    "  spillway bucket history dismiss photos"})
+    int dismiss(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
+            @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
+        return answer.show(appliance, ProtectionCalls.dismissWave(bucket),
+                left -> left.wave() == null
+                        ? "Bucket " + left.bucket() + " has no open wave now.\n"
+                        : ProtectionCommand.details(left));
+    }
+
     @Command(description = {"Destroys what was overwritten or deleted before a time.",
             "The bucket can no longer be rolled back past it. Copies in targets go after tier.garbage-grace."}, footer = {
                     "%nExamples:", "  spillway bucket history purge photos --before 1d",

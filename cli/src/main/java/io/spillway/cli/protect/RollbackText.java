@@ -30,6 +30,9 @@ final class RollbackText {
         } else if (keys.changes() > 0) {
             text.append(new DataSize(keys.bytes())).append(" come back. Nothing is downloaded or copied.\n");
         }
+        if (job.warning() != null) {
+            text.append(Paragraph.of("Warning: " + job.warning()));
+        }
         if (job.byVersions()) {
             text.append(Paragraph
                     .of("No history reaches that far, so this goes by the bucket's versions. It cannot see versions"

@@ -126,6 +126,13 @@ public class ProtectionPages {
         return visit.call(ProtectionCalls.cancel(id)).undo() == null ? Visit.go(link(visit, bucket)) : Visit.again();
     }
 
+    @Post("/{bucket}/dismiss")
+    HttpResponse<String> dismiss(HttpRequest<?> request, @PathVariable String bucket)
+            throws UnreachableException, RefusedException {
+        visit(request, bucket).execute(ProtectionCalls.dismissWave(bucket));
+        return Visit.again();
+    }
+
     @Post("/{bucket}/purge")
     HttpResponse<String> purge(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {

@@ -81,6 +81,16 @@ class ProtectionPagesIT {
             console.go("/protection/photos");
             ui.submit("Browse");
             ui.shows("photos as of");
+            assertThat(cli.done("bucket protection photos")).doesNotContain("wave");
+            keys.forEach(key -> bucket.put(key, new byte[]{3}));
+            console.go("/protection/photos");
+            ui.shows("22 overwrites");
+            ui.button("Dismiss the wave…").click();
+            ui.submit("These changes were meant");
+            assertThat(cli.done("bucket protection photos")).doesNotContain("wave");
+            keys.forEach(key -> bucket.put(key, new byte[]{4}));
+            assertThat(cli.done("bucket protection photos")).contains("22 overwrites");
+            assertThat(cli.done("bucket history dismiss photos")).contains("no open wave");
             console.go("/protection/photos");
             ui.button("Purge the history…").click();
             console.page().fill("[name=before]",

@@ -2,6 +2,7 @@ package io.spillway.system.transfer;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,6 +10,7 @@ import io.spillway.cluster.api.FreePorts;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.Poll;
 import io.spillway.system.disk.LoopDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +46,8 @@ class ImportInTroubleIT {
                 assertThat(operator.refusal("import", share, "large")).contains("the local disks can take");
                 String id = id(operator.ask("import", share, "large", "--yes"));
                 operator.await(id, job -> job.get("problem").asText().contains("no policy moves"));
+                Poll.awaitThat("the alarm", Duration.ofMinutes(1),
+                        () -> operator.ask("status").toString().contains("transfer " + id));
 
                 operator.ask("target", "add", "cold", "--type", "directory", "--path", folder.resolve("cold"));
                 operator.apply("large",

@@ -29,6 +29,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
                     "$0 is wrong: it may not store what it should", "Correct it, and restart the node"),
             new AlarmKind(WARNING, "volume \\S+", "/nodes",
                     "$0 is nearly full or has failed: writes need another volume", "Free space, or add or replace a disk"),
+            new AlarmKind(CRITICAL, "writes", "/nodes",
+                    "writes fail: too many nodes or volumes are locked or draining", "Unlock one of them"),
             new AlarmKind(CRITICAL, "unavailable objects", "/nodes",
                     "some objects cannot be read: too many disks or nodes are down", "Bring one of them back"),
             new AlarmKind(CRITICAL, "lost objects|objects without a copy", "/nodes",
@@ -126,6 +128,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
             new AlarmKind(CRITICAL, "changes in (bucket (\\S+))", "/protection/$2",
                     "$1 had an unusual wave of overwrites or deletes", "If nobody meant it, revoke the access key and roll the bucket back"),
             // Jobs and deliveries.
+            new AlarmKind(WARNING, "job .+", "/work",
+                    "$0 needs an operator", "Correct the cause; a blocked job then resumes, and a failed one has to be repeated"),
             new AlarmKind(WARNING, "transfer (\\S+)", "/transfers/$1",
                     "$0 is blocked", "Correct the cause; it resumes automatically"),
             new AlarmKind(WARNING, "(webhook \\S+), missed events", "/settings/webhooks",

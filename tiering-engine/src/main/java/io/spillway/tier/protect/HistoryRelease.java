@@ -32,12 +32,15 @@ final class HistoryRelease {
 
     void plan(Target target, Protection wanted) throws ObjectStoreException {
         Instant now = ports.clock().instant();
-        if (!wanted.history().isPositive() || Duration.between(released, now).abs().compareTo(RELEASE_EVERY) < 0) {
+        // Clients' writes need the space more than a rollback needs the speed.
+        boolean urgent = ports.pool().isNearlyFull();
+        if (!wanted.history().isPositive()
+                || (!urgent && Duration.between(released, now).abs().compareTo(RELEASE_EVERY) < 0)) {
             return;
         }
         var cause = new Cause.ByRequest(Cause.ByRequest.HISTORY, now.truncatedTo(ChronoUnit.HOURS));
         // A batch takes versions for a minute.
-        Instant before = now.minus(Collections.max(List.of(wanted.keepLocal(), Duration.ofMinutes(1))));
+        Instant before = urgent ? now : now.minus(Collections.max(List.of(wanted.keepLocal(), Duration.ofMinutes(1))));
         for (int versions = 0; versions < ProtectedBucket.MAX_PLANNED;) {
             Optional<ProtectionQueue.Batch> batch = ports.queue().unreleased(bucket, before);
             if (batch.isEmpty()) {

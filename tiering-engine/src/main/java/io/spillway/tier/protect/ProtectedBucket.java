@@ -194,6 +194,7 @@ public final class ProtectedBucket {
 
     void round() {
         try {
+            ports.history().correctTimes(ref());
             Optional<Target> target = target(state());
             if (target.isPresent()) {
                 round(target.get());

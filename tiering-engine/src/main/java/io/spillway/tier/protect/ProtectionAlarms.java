@@ -39,11 +39,15 @@ public final class ProtectionAlarms {
 
     synchronized void look(History.State state, Duration every, Optional<String> failure) throws ObjectStoreException {
         Instant now = ports.clock().instant();
-        if (state.position() != position) {
-            position = state.position();
+        if (!state.writing()) {
+            wave = Optional.empty();
+            position = -1;
+        } else if (state.position() != position) {
             wave = Wave.find(ports.history(), bucket.ref(), state, now);
+            // A wave that the bucket cannot remember ends with time, so it is looked for again.
+            position = wave.isEmpty() || wave.get().remember(ports.history(), bucket.ref()) ? state.position() : -1;
         }
-        wave.filter(found -> found.isRecent(now)).ifPresentOrElse(
+        wave.ifPresentOrElse(
                 found -> ports.alarms().raise(waves(), found.describe(bucket.name())),
                 () -> ports.alarms().clear(waves()));
         Optional<String> lag = state.writing() && state.target().isPresent()

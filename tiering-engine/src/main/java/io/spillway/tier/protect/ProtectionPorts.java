@@ -15,6 +15,7 @@ import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.retention.HistoryLocks;
+import io.spillway.tier.run.LocalPool;
 import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tier.schedule.Leadership;
 import io.spillway.tier.target.TargetCircuitBreaker;
@@ -27,7 +28,7 @@ import io.spillway.tier.target.Targets;
  * @param led lists only the buckets that this node works on
  */
 public record ProtectionPorts(History history, ProtectionQueue queue, Candidates candidates, Candidates led,
-        Transitions transitions, ContainerBackups recorded, KeptTexts texts, FormatLevels levels, LocalChunks chunks,
+        Transitions transitions, ContainerBackups recorded, KeptTexts texts, FormatLevels levels, LocalChunks chunks, LocalPool pool,
         Targets targets, PolicyVersions policies, Leadership turn, IntentJournal journal, BackupMaker backups,
         HistoryLocks locks, TargetCircuitBreaker breaker, AlarmBook alarms, Clock clock, Runnable wake,
         Readability readability) {}

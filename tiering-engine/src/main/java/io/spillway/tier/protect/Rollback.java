@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.history.History.Step;
 import io.spillway.cluster.api.job.JobState;
@@ -74,6 +76,15 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
             return keys.values().stream().mapToLong(Long::longValue).sum() - failures();
         }
 
+        /** Raises the counts to the bucket's own, which include what was changed after the last checkpoint. */
+        Tally atLeast(History.Changed changed) {
+            Map<Action, Long> counts = new HashMap<>(keys);
+            Map.of(Action.RESTORE, changed.restored(), Action.REVERT, changed.reverted(), Action.REMOVE,
+                    changed.removed(), Action.VERSIONS, changed.versionsOnly())
+                    .forEach((action, count) -> counts.merge(action, count, Math::max));
+            return new Tally(counts, Math.max(bytes, changed.bytes()), copiedBytes, examples);
+        }
+
         Tally plus(List<Step> steps) {
             Map<Action, Long> counts = new EnumMap<>(Action.class);
             counts.putAll(keys);
@@ -109,6 +120,11 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
         return new Rollback(id, selection, begun, position, state, problem, started, next,
                 plans ? planned.plus(steps) : planned, plans ? done : done.plus(steps),
                 Stream.concat(reasons.stream(), found.stream()).distinct().limit(MAX_REASONS).toList());
+    }
+
+    Rollback counting(History.Changed changed) {
+        return new Rollback(id, selection, begun, position, state, problem, started, cursor, planned,
+                done.atLeast(changed), reasons);
     }
 
     /** One field on each line. */

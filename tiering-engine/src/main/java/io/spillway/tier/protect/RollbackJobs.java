@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,10 @@ import io.spillway.tier.evidence.Readability;
 /** Rollbacks. A job counts first what would change, and waits to be resumed. Each key then changes atomically; the bucket does not. */
 public final class RollbackJobs extends JobRunner<Rollback> {
     private static final int HISTORY = 20;
+    /** After the rollback of a part, so many pages are searched for what is left of a wave. */
+    private static final int WAVE_PAGES = 1000;
+    private static final String UNKNOWN_STATE = "without a history, what the key held is not known: versioning was"
+            + " off or suspended, a version was deleted for good, or the clock was wrong";
     private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(2);
 
     private final History history;
@@ -100,11 +105,53 @@ public final class RollbackJobs extends JobRunner<Rollback> {
 
     public Rollback plan(Rollback.Selection selection) throws JobRefusedException, ObjectStoreException {
         levels.require(FormatLevel.V25, "a rollback");
+        history.correctTimes(selection.container());
         requireReach(selection.container(), selection.bucket(), selection.moment());
         Instant now = host().clock().instant();
         return add(new Rollback(HexId.inOrderOfTime(now.toEpochMilli(), random), selection, now,
                 history.state(selection.container()).position(), JobState.PLANNING, Optional.empty(), Optional.empty(),
                 Optional.empty(), Rollback.Tally.NONE, Rollback.Tally.NONE, List.of()), MAX_OPEN);
+    }
+
+    /** Returns a warning if a wrong clock makes the moment of a rollback ambiguous. */
+    public Optional<String> clockWarning(Rollback.Selection selection) throws ObjectStoreException {
+        return history.uncertainty(selection.container(), selection.moment()).map(period -> ("The clock was wrong"
+                + " between %s and %s, so this moment is ambiguous: the order of the changes is known, but their times"
+                + " are estimates. Roll back to the first of these times to undo all of them, or to the second to keep"
+                + " them.").formatted(period.before(), period.after()));
+    }
+
+    /** Ends a bucket's wave without a rollback. */
+    public void dismissWave(ContainerEntry bucket) throws JobRefusedException, ObjectStoreException {
+        levels.require(FormatLevel.V26, "dismissing a wave");
+        History.State state = history.state(bucket.ref());
+        if (!state.writing()) {
+            throw new JobRefusedException(
+                    "bucket " + bucket.name().local() + " is a replica; dismiss its wave at the primary site");
+        }
+        if (Wave.find(history, bucket.ref(), state, host().clock().instant()).isPresent()) {
+            history.settleWave(bucket.ref());
+        }
+    }
+
+    /** A wave ends when the whole bucket is as it was before the wave began. */
+    private void settleWaveIfUndone(Rollback job) throws ObjectStoreException {
+        Rollback.Selection selection = job.selection();
+        ContainerRef bucket = selection.container();
+        if (levels.current().isAtLeast(FormatLevel.V26) && job.done().failures() == 0
+                && Wave.find(history, bucket, history.state(bucket), host().clock().instant())
+                        .filter(wave -> selection.moment().isBefore(wave.start())).isPresent()
+                && (selection.prefix().isEmpty() || isUnchangedSince(bucket, selection.moment()))) {
+            history.settleWave(bucket);
+        }
+    }
+
+    private boolean isUnchangedSince(ContainerRef bucket, Instant moment) throws ObjectStoreException {
+        History.Steps page = history.differences(bucket, moment, "", Optional.empty());
+        for (int pages = 1; pages < WAVE_PAGES && page.steps().isEmpty() && page.next().isPresent(); pages++) {
+            page = history.differences(bucket, moment, "", page.next());
+        }
+        return page.steps().isEmpty() && page.next().isEmpty();
     }
 
     /** Cancels a job, and forgets it if it has changed nothing, so that plans do not fill the history. */
@@ -130,6 +177,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
 
     @Override
     protected PeriodicTask.Work steps(JobRun<Rollback> run) {
+        var commits = new RollbackCommits(history, run);
         return () -> {
             Rollback.Selection selection = run.job().selection();
             if (run.state() == JobState.RUNNING && run.job().started().isEmpty()) {
@@ -137,18 +185,21 @@ public final class RollbackJobs extends JobRunner<Rollback> {
                 Instant before = host().clock().instant().truncatedTo(ChronoUnit.MILLIS).minusMillis(1);
                 run.checkpoint(job -> job.startedAt(before));
             }
+            History.Changed changed = history.changedBy(selection.container(), run.job().id(), run.job().position());
+            run.report(job -> job.counting(changed));
             long saved = host().ticker().nanos();
             var pages = new Differences(history, selection, run.job().cursor());
             var check = new RollbackCheck(readability, selection);
             boolean more = true;
             while (more && !run.throttle().isStopped()
                     && host().ticker().since(saved).compareTo(CHECKPOINT_EVERY) < 0) {
-                more = page(run, selection, pages, check);
+                more = page(run, selection, pages, check, commits);
             }
             JobState end = run.state() == JobState.PLANNING ? JobState.READY : JobState.DONE;
             boolean ended = !more;
             if (ended && end == JobState.DONE) {
                 copies.repeatRefetch(selection.container());
+                settleWaveIfUndone(run.job());
             }
             run.checkpoint(job -> ended ? job.in(end) : job);
         };
@@ -165,13 +216,18 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     /** Returns whether another page follows. */
-    private boolean page(JobRun<Rollback> run, Rollback.Selection selection, Differences pages, RollbackCheck check)
+    private boolean page(JobRun<Rollback> run, Rollback.Selection selection, Differences pages, RollbackCheck check, RollbackCommits commits)
             throws ObjectStoreException, JobRefusedException, InterruptedException {
         ContainerRef bucket = selection.container();
         requireReach(bucket, selection.bucket(), selection.moment());
         History.Steps page = pages.next();
         List<Step> selected = page.steps().stream().filter(step -> selection.includes(step.key())).toList();
-        Map<ObjectKey, String> obstacles = check.obstacles(selected);
+        Map<ObjectKey, String> obstacles = new LinkedHashMap<>(check.obstacles(selected));
+        List<Step> gone = selected.stream().filter(step -> step.action() == Action.GONE).toList();
+        if (!gone.isEmpty() && !history.state(bucket).covers(selection.moment())) {
+            // Below format level 26, the command itself would remove these keys.
+            gone.forEach(step -> obstacles.putIfAbsent(step.key(), UNKNOWN_STATE));
+        }
         List<Step> steps = new ArrayList<>();
         List<ObjectKey> keys = new ArrayList<>();
         for (Step step : selected) {
@@ -185,7 +241,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
             }
         }
         if (!keys.isEmpty()) {
-            for (Step step : history.rollBack(bucket, selection.moment(), run.job().position(), keys)) {
+            for (Step step : commits.commit(keys, check)) {
                 steps.add(step.action() == Action.COPY ? copy(run.job(), step) : step);
             }
         }
@@ -204,7 +260,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     private Step copy(Rollback job, Step step) throws ObjectStoreException {
         ContainerRef bucket = job.selection().container();
         return copier.copyOnTop(bucket, step.key(), step.version().orElseThrow().version(),
-                () -> history.rollBack(bucket, job.selection().moment(), job.position(), List.of(step.key()))
+                () -> history.rollBack(bucket, job.selection().moment(), job.position(), List.of(step.key()), job.id())
                         .contains(step))
                                 ? step
                                 : new Step(step.key(), Action.SKIPPED, step.version());

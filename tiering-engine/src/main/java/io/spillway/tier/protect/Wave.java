@@ -20,64 +20,102 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.Plural;
 
 /**
- * Unusually many overwrites and deletes in a bucket.
+ * Unusually many overwrites and deletes in a bucket. Later bursts belong to the same wave until it is rolled back or
+ * dismissed.
  *
  * @param start the first of them by the access key that made most
  * @param last the beginning of its last period
+ * @param lastBy the access key that made most changes in that period
  */
-public record Wave(Instant start, Instant last, String by, long overwrites, long deletes) {
+public record Wave(Instant start, Instant last, String by, String lastBy, long overwrites, long deletes) {
     static final Duration PERIOD = Duration.ofMinutes(10);
     private static final Duration COMPARED = Duration.ofDays(8);
     /** The periods just before may belong to the wave, and are no measure for it. */
     private static final Duration ONSET = Duration.ofHours(1);
-    /** Long enough for the next morning. */
+    /** Below format level 26 a wave cannot be dismissed, so it ends after the next morning. */
     private static final Duration SHOWN = Duration.ofHours(24);
     private static final long FEWEST = 20;
     /** Many, however large the bucket is. */
     private static final long MANY = 10_000;
     private static final int TIMES_USUAL = 3;
 
-    /** The latest wave, unless rollbacks have undone much of it. */
+    /** Returns the open wave. The bucket remembers its start for longer than it keeps the counts that show it. */
     public static Optional<Wave> find(History history, ContainerRef bucket, History.State state, Instant now)
             throws ObjectStoreException {
-        return state.since().isEmpty()
-                ? Optional.empty()
-                : find(history.activity(bucket, now.minus(COMPARED), PERIOD), state.objects(), state.since().get())
-                        .filter(wave -> wave.isRecent(now));
+        if (state.since().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<History.Waves> known = history.waves(bucket);
+        Optional<Wave> counted = find(history.activity(bucket, now.minus(COMPARED), PERIOD), state.objects(),
+                state.since().get(), known.orElse(History.Waves.NONE).settled());
+        if (known.isEmpty()) {
+            return counted.filter(wave -> wave.last.plus(SHOWN).isAfter(now));
+        }
+        return known.get().open().map(open -> {
+            var noted = new Wave(open.start(), open.start(), open.by(), open.by(), open.overwrites(), open.deletes());
+            return counted.map(noted::updatedBy).orElse(noted);
+        }).or(() -> counted);
+    }
+
+    private Wave updatedBy(Wave counted) {
+        Wave first = counted.start.isBefore(start) ? counted : this;
+        return new Wave(first.start, counted.last, first.by, counted.lastBy, Math.max(overwrites, counted.overwrites),
+                Math.max(deletes, counted.deletes));
+    }
+
+    /** Stores this wave in its bucket. Returns false below format level 26, where that is not possible. */
+    boolean remember(History history, ContainerRef bucket) throws ObjectStoreException {
+        var open = new History.OpenWave(start, by, overwrites, deletes);
+        Optional<History.Waves> known = history.waves(bucket);
+        if (known.isPresent() && !known.get().open().equals(Optional.of(open))) {
+            history.noteWave(bucket, open);
+        }
+        return known.isPresent();
     }
 
     /**
      * A period is unusual if its changes reach a twentieth of the objects, and three times those of any period more than an hour
      * earlier. In the first hour of a history nothing is known of the usual, so it takes a fifth.
      */
-    static Optional<Wave> find(List<Activity> activity, long objects, Instant since) {
-        NavigableMap<Instant, List<Activity>> periods = activity.stream()
-                .filter(row -> !row.by().equals(History.ROLLBACK))
-                .collect(Collectors.groupingBy(Activity::period, TreeMap::new, Collectors.toList()));
+    private static Optional<Wave> find(List<Activity> activity, long objects, Instant since, Instant settled) {
+        NavigableMap<Instant, List<Activity>> all = byPeriod(activity, Instant.MIN);
+        NavigableMap<Instant, List<Activity>> periods = byPeriod(activity, settled);
         Optional<Wave> wave = Optional.empty();
         for (Map.Entry<Instant, List<Activity>> period : periods.entrySet()) {
             Instant at = period.getKey();
+            wave = wave.filter(open -> !open.wasMostlyUndone(activity, at));
             Activity most = Collections.max(period.getValue(), Comparator.comparingLong(Wave::changes));
             long changes = changes(period.getValue());
-            long usual = periods.headMap(at.minus(ONSET), false).values().stream().mapToLong(Wave::changes).max()
-                    .orElse(0);
+            long usual = all.headMap(wave.map(Wave::start).orElse(at).minus(ONSET), false).values().stream()
+                    .mapToLong(Wave::changes).max().orElse(0);
             long held = objects + period.getValue().stream().mapToLong(Activity::deletes).sum();
             long least = since.plus(ONSET).isAfter(at) ? held / 5 : Math.min(MANY, held / 20);
-            if (wave.filter(open -> open.last.plus(PERIOD).equals(at) && open.by.equals(most.by())).isPresent()
-                    && changes > usual) {
-                wave = wave.map(open -> open.plus(most));
-            } else if (changes >= Math.max(FEWEST, least) && changes > TIMES_USUAL * usual) {
+            boolean unusual = changes >= Math.max(FEWEST, least) && changes > TIMES_USUAL * usual;
+            if (wave.isPresent()) {
+                Wave open = wave.get();
+                boolean goesOn = open.last.plus(PERIOD).equals(at) && open.lastBy.equals(most.by()) && changes > usual;
+                wave = Optional.of(unusual || goesOn ? open.plus(most) : open);
+            } else if (unusual) {
                 // It may have begun just before this period.
                 Optional<Activity> before = periods.getOrDefault(at.minus(PERIOD), List.of()).stream()
                         .filter(row -> row.by().equals(most.by()) && changes(row) > usual).findFirst();
-                var begun = new Wave(before.orElse(most).first(), at, most.by(), 0, 0);
+                var begun = new Wave(before.orElse(most).first(), at, most.by(), most.by(), 0, 0);
                 wave = Optional.of(before.map(begun::plus).orElse(begun).plus(most));
             }
         }
-        // One key may have had several of its changes.
-        return wave.filter(found -> 4 * activity.stream().filter(row -> row.by().equals(History.ROLLBACK)
-                && !row.period().isBefore(found.last) && row.first().isAfter(found.start)).mapToLong(Wave::changes)
-                .sum() < found.overwrites + found.deletes);
+        return wave.filter(open -> !open.wasMostlyUndone(activity, Instant.MAX));
+    }
+
+    private static NavigableMap<Instant, List<Activity>> byPeriod(List<Activity> activity, Instant after) {
+        return activity.stream().filter(row -> !row.by().equals(History.ROLLBACK) && row.first().isAfter(after))
+                .collect(Collectors.groupingBy(Activity::period, TreeMap::new, Collectors.toList()));
+    }
+
+    /** Rollbacks below format level 26 leave only counts behind. One key may have had several of the wave's changes. */
+    private boolean wasMostlyUndone(List<Activity> activity, Instant before) {
+        return 4 * activity.stream().filter(row -> row.by().equals(History.ROLLBACK) && !row.period().isBefore(last)
+                && row.first().isAfter(start) && row.first().isBefore(before)).mapToLong(Wave::changes)
+                .sum() >= overwrites + deletes;
     }
 
     private static long changes(Activity activity) {
@@ -89,11 +127,7 @@ public record Wave(Instant start, Instant last, String by, long overwrites, long
     }
 
     private Wave plus(Activity more) {
-        return new Wave(start, more.period(), by, overwrites + more.overwrites(), deletes + more.deletes());
-    }
-
-    boolean isRecent(Instant now) {
-        return last.plus(SHOWN).isAfter(now);
+        return new Wave(start, more.period(), by, more.by(), overwrites + more.overwrites(), deletes + more.deletes());
     }
 
     /** The last moment before it. */
@@ -102,8 +136,10 @@ public record Wave(Instant start, Instant last, String by, long overwrites, long
     }
 
     String describe(ContainerName bucket) {
-        return "%s and %s by access key %s, beginning at %s; see what a rollback would change with: spillway bucket rollback %s --to %s --plan"
+        String latest = last.isAfter(start) ? " (last by %s, after %s)".formatted(lastBy, last) : "";
+        return ("%s and %s by access key %s, beginning at %s%s; if they were meant: spillway bucket history dismiss %s;"
+                + " otherwise see what a rollback would change with: spillway bucket rollback %6$s --to %s --plan")
                 .formatted(Plural.count(overwrites, "overwrite"), Plural.count(deletes, "delete"), by,
-                        start.truncatedTo(ChronoUnit.SECONDS), bucket.local(), before());
+                        start.truncatedTo(ChronoUnit.SECONDS), latest, bucket.local(), before());
     }
 }

@@ -13,4 +13,11 @@ import io.spillway.policy.fact.PoolUse;
  * @param lag how long a released object's bytes still take room
  * @param overhead bytes on the volumes for each byte of an object, by the default storage policy
  */
-public record LocalPool(Supplier<PoolUse> use, Duration lag, DoubleSupplier overhead) {}
+public record LocalPool(Supplier<PoolUse> use, Duration lag, DoubleSupplier overhead) {
+    /** Leaves clients room for the minutes that a release takes. */
+    private static final double NEARLY_FULL = 0.9;
+
+    public boolean isNearlyFull() {
+        return use.get().used() >= NEARLY_FULL;
+    }
+}

@@ -40,15 +40,17 @@ public final class PolicyGate implements CommitGate {
     private final Candidates candidates;
     private final Targets targets;
     private final Peers peers;
+    private final LocalPool pool;
     private final Clock clock;
     /** Requests that are paused: as many as people have made and not let go on. */
     private volatile Set<String> held = Set.of();
 
-    public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Peers peers, Clock clock) {
+    public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Peers peers, LocalPool pool, Clock clock) {
         this.peers = peers;
         this.targets = targets;
         this.versions = versions;
         this.candidates = candidates;
+        this.pool = pool;
         this.clock = clock;
     }
 
@@ -84,6 +86,9 @@ public final class PolicyGate implements CommitGate {
 
     @Override
     public boolean isUrgent(Intent intent) {
+        if (intent.cause().names(Cause.ByRequest.HISTORY)) {
+            return pool.isNearlyFull();
+        }
         return intent.cause() instanceof Cause.ByRule rule
                 && versions.newest(rule.policy()).filter(version -> version.policy().applies().beside()).isPresent();
     }

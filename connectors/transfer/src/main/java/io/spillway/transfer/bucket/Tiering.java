@@ -20,6 +20,9 @@ public interface Tiering {
     /** Releases the local copies of objects under a prefix that are verified in a target, even if a rule would keep them longer. */
     void releaseEarly(ContainerName bucket, String prefix) throws ObjectStoreException, InterruptedException;
 
+    /** Whether objects of the bucket are on their way to or from a target. */
+    boolean hasOpenMoves(ContainerName bucket) throws ObjectStoreException;
+
     /** The local disks, as of the last second. */
     Capacity capacity();
 

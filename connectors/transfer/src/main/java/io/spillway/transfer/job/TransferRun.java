@@ -41,6 +41,8 @@ final class TransferRun {
     private static final Duration RUN_AGAIN = Duration.ofMinutes(10);
     /** Moves take their time; only a wait without any released bytes deserves an alarm. */
     private static final Duration ALARM_AFTER = Duration.ofMinutes(5);
+    /** While no object of the bucket moves, waiting does not help. A policy run plans its first moves sooner. */
+    private static final Duration IDLE_ALARM_AFTER = Duration.ofSeconds(15);
     private static final Logger LOG = LoggerFactory.getLogger(TransferRun.class);
 
     private final TransferJob job;
@@ -231,6 +233,7 @@ final class TransferRun {
         SpaceRequest request = new SpaceRequest();
         long mostFree = transfers.tiering().capacity().free();
         long gained = ticker.nanos();
+        long moving = gained;
         while (!space.fits(bytes)) {
             long begun = ticker.nanos();
             String reason = request.make();
@@ -239,7 +242,9 @@ final class TransferRun {
                 mostFree = free;
                 gained = begun;
             }
-            run.waitFor(reason, begun - gained > ALARM_AFTER.toNanos());
+            moving = transfers.tiering().hasOpenMoves(job.request().bucket()) ? begun : Math.max(moving, gained);
+            run.waitFor(reason, request.lacksPolicy() || begun - moving > IDLE_ALARM_AFTER.toNanos()
+                    || begun - gained > ALARM_AFTER.toNanos());
             throttle.sleep(SPACE_POLL.plusNanos(ticker.nanos() - begun));
         }
     }
@@ -249,6 +254,10 @@ final class TransferRun {
         private List<PolicyVersion> asked = List.of();
         private long askedAt;
         private Optional<String> refusal = Optional.empty();
+
+        boolean lacksPolicy() {
+            return asked.isEmpty();
+        }
 
         /** Returns what the job is waiting for. */
         String make() throws ObjectStoreException, InterruptedException {

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
@@ -26,8 +27,9 @@ public sealed interface HistoryCommand extends ContainerCommand {
     record ConfigureProtection(ContainerRef container, Duration keep,
             Optional<String> target) implements HistoryCommand {}
 
-    /** Answers {@link Outcome.RolledBack}. */
-    record RollBack(ContainerRef container, Instant moment, long position, List<Key> keys) implements HistoryCommand {
+    /** Answers {@link Outcome.RolledBack}. From level 26 on, the bucket counts what it changes for the job. */
+    record RollBack(ContainerRef container, Instant moment, long position, List<Key> keys,
+            Optional<String> job) implements HistoryCommand {
         public RollBack {
             keys = List.copyOf(keys);
         }
@@ -48,6 +50,30 @@ public sealed interface HistoryCommand extends ContainerCommand {
      */
     record RecreateFile(ContainerRef container, AccountName account, ContainerName name,
             ClusterId site) implements HistoryCommand {}
+
+    /** Moves events back that a fast clock has dated in the future. */
+    record CorrectHistoryTimes(ContainerRef container) implements HistoryCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V26;
+        }
+    }
+
+    /** Remembers a wave of overwrites or deletes. */
+    record NoteWave(ContainerRef container, History.OpenWave wave) implements HistoryCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V26;
+        }
+    }
+
+    /** Ends the remembered wave; no change so far counts for another. */
+    record SettleWave(ContainerRef container) implements HistoryCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V26;
+        }
+    }
 
     record SeedProtection(ContainerRef container) implements HistoryCommand {}
 

@@ -40,9 +40,11 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * @param renamed versions that have left the slots of the items for other keys; absent if there are none
  * @param omitsAfter present if changes to keys after this mark are left to later stretches. The section then counts only for a
  *        container whose initial sync stands exactly there, since any other would never get those changes.
+ * @param history of the changes, if the bucket has one; a site below format level 26 ignores it
  */
 public record Section(List<Epoch> epochs, long from, long to, Instant complete, Optional<Stretch> stretch,
-        Optional<Settings> settings, List<Item> items, Optional<List<Renamed>> renamed, Optional<Mark> omitsAfter) {
+        Optional<Settings> settings, List<Item> items, Optional<List<Renamed>> renamed, Optional<Mark> omitsAfter,
+        Optional<SectionHistory> history) {
     /** What is set aside for a person to decide over is no rule's; it goes after a hundred years. */
     public static final Duration LEFT_BEHIND = Duration.ofDays(36_500);
     /** Follows a container from where this site was chosen, so that what clients did since is known when a person decides. */
@@ -95,9 +97,11 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
                 && !attributes.visible().headers().containsKey(header.getKey()));
     }
 
-    /** Only settings, renames and many parts make a section much longer than was asked for. */
+    /** Only settings, renames, edits and many parts make a section much longer than was asked for. */
     public boolean mayBeLong() {
-        return settings.isPresent() || renamed.isPresent() || items.stream()
+        boolean edits = history.stream().flatMap(sent -> sent.events().stream())
+                .anyMatch(event -> event.before().isPresent());
+        return edits || settings.isPresent() || renamed.isPresent() || items.stream()
                 .anyMatch(item -> item instanceof Item.Version version && version.head().partSizes().size() > 100);
     }
 

@@ -117,7 +117,7 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
                 run.report(job -> job.counted(look).in(job.state));
                 run.continues(true);
                 if (!look.waits().isEmpty()) {
-                    run.waitFor(String.join("; ", look.waits()), false);
+                    run.waitFor(String.join("; ", look.waits()), look.needsOperator());
                 }
                 run.throttle().sleep(COUNT_EVERY.plus(ticker.since(begun).multipliedBy(REST_FACTOR)));
             }

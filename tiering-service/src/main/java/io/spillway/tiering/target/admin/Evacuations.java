@@ -44,10 +44,16 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
      * @param waits why some or all of it does not move now, for people
      * @param arriving objects that were on their way there when the evacuation began
      * @param stranded the part of {@code left} that is in the histories of deleted buckets, and does not move
+     * @param shredded the part of {@code left} that can no longer be read
      */
     public record Look(String target, Optional<Evacuation> evacuation, Amount left, Optional<Archived> archived,
             Optional<Cost> cost, boolean decrypts, List<String> policies, List<String> waits, long arriving,
-            long stranded) {
+            long stranded, long shredded) {
+        /** Whether waiting cannot finish the evacuation. Faults of targets have alarms of their own. */
+        boolean needsOperator() {
+            return stranded + shredded > 0;
+        }
+
         public boolean isEmpty() {
             return left.objects() + arriving == 0;
         }
@@ -112,7 +118,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                                 ? List.of()
                                 : List.of(Plural.count(arriving, "object", "is", "are") + " still being uploaded to "
                                         + target)),
-                arriving, stranded.objects());
+                arriving, stranded.objects(), unreadable);
     }
 
     private long shredded(List<ContainerEntry> containers, String target) throws ObjectStoreException {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -42,7 +43,7 @@ public interface History {
      *
      * @param keep as configured
      * @param since the earliest moment that the history can bring back; empty while it is off
-     * @param writing false at a secondary site, which keeps no history and protects nothing
+     * @param writing false at a secondary site, which neither rolls back nor protects anything
      * @param position of the bucket's last change
      */
     record State(Duration keep, Optional<Instant> since, Optional<String> target, boolean versioned, boolean writing,
@@ -72,7 +73,7 @@ public interface History {
         VERSIONS,
         /** A newer version is locked and stays, so the earlier one has to be copied on top of it. */
         COPY,
-        /** What the key held no longer exists. The key stays as it is. */
+        /** What the key held no longer exists, or is not known. The key stays as it is. */
         GONE,
         /** A client has written the key since the rollback was planned. It stays as it is. */
         SKIPPED
@@ -96,10 +97,37 @@ public interface History {
      * time before undoes it. It can be repeated.
      *
      * @param position keys that a client has changed behind this position are skipped
+     * @param job whose changes the bucket counts for {@link #changedBy}
      * @return a step for each key that differed
      */
-    List<Step> rollBack(ContainerRef bucket, Instant moment, long position, List<ObjectKey> keys)
+    List<Step> rollBack(ContainerRef bucket, Instant moment, long position, List<ObjectKey> keys, String job)
             throws ObjectStoreException;
+
+    /** Counts of keys that a rollback has changed, and the bytes of the restored and reverted ones. */
+    record Changed(long restored, long reverted, long removed, long versionsOnly, long bytes) {
+        public static final Changed NONE = new Changed(0, 0, 0, 0, 0);
+
+        public Changed plus(List<Step> steps) {
+            ToLongFunction<Action> count = action -> steps.stream().filter(step -> step.action == action).count();
+            long size = steps.stream().filter(step -> step.action == Action.RESTORE || step.action == Action.REVERT)
+                    .flatMap(step -> step.version.stream()).mapToLong(Generation::length).sum();
+            return new Changed(restored + count.applyAsLong(Action.RESTORE),
+                    reverted + count.applyAsLong(Action.REVERT), removed + count.applyAsLong(Action.REMOVE),
+                    versionsOnly + count.applyAsLong(Action.VERSIONS), bytes + size);
+        }
+    }
+
+    /** What a job has changed, counted in the same commits as the changes. Nothing is counted below format level 26. */
+    Changed changedBy(ContainerRef bucket, String job, long position) throws ObjectStoreException;
+
+    /** Moves changes back that a fast clock has dated in the future. It does nothing below format level 26. */
+    void correctTimes(ContainerRef bucket) throws ObjectStoreException;
+
+    /** Two moments between which the times of changes are estimates, because the clock was wrong. */
+    record Uncertain(Instant before, Instant after) {}
+
+    /** Returns the period of a wrong clock that makes a moment ambiguous, if there is one. */
+    Optional<Uncertain> uncertainty(ContainerRef bucket, Instant moment) throws ObjectStoreException;
 
     /** Asked once a {@link Action#COPY} has noted the version that it will cover: has no client written the key since the plan? */
     interface Recheck {
@@ -123,6 +151,23 @@ public interface History {
 
     /** By period, oldest first; the step is a whole number of minutes. */
     List<Activity> activity(ContainerRef bucket, Instant from, Duration step) throws ObjectStoreException;
+
+    /** Unusually many overwrites and deletes that nobody has rolled back or dismissed. */
+    record OpenWave(Instant start, String by, long overwrites, long deletes) {}
+
+    /** @param settled changes up to this time belong to no wave any more */
+    record Waves(Optional<OpenWave> open, Instant settled) {
+        public static final Waves NONE = new Waves(Optional.empty(), Instant.EPOCH);
+    }
+
+    /** Returns what the bucket remembers of waves. Empty below format level 26, which the next two methods need. */
+    Optional<Waves> waves(ContainerRef bucket) throws ObjectStoreException;
+
+    /** Remembers a wave in place of the open one, unless its start has been settled. */
+    void noteWave(ContainerRef bucket, OpenWave wave) throws ObjectStoreException;
+
+    /** Ends the open wave, and settles all changes so far. */
+    void settleWave(ContainerRef bucket) throws ObjectStoreException;
 
     /** Ends the history before a moment. Its versions go within seconds. */
     void purge(ContainerRef bucket, Instant before) throws ObjectStoreException;

@@ -29,20 +29,21 @@ final class BackupJournal {
     /** The table name in the last entry of a journal whose triggers are gone. */
     private static final String STOPPED = "-";
 
-    /** Stops a journal of level 24, whose triggers know no later table. */
-    static final List<String> STOP = Stream.concat(
-            Stream.of("attributes", "body", "brake", "carried", "cohort", "divergent", "epoch", "expired", "expiry",
-                    "file_time", "fill", "follower", "former", "garbage", "handoff", "intent", "late", "lifecycle",
-                    "metachunk", "notification", "pack", "part", "proof", "renamed", "review", "setting", "stream",
-                    "tag",
-                    "upload", "version", "write")
-                    .flatMap(table -> Stream.of("insert", "delete", "update", "rekey")
-                            .map(event -> "DROP TRIGGER IF EXISTS journal_" + table + "_" + event)),
-            Stream.of("INSERT INTO journal SELECT NULL, log_time, '" + STOPPED
-                    + "', 0, 0, 0 FROM container WHERE EXISTS (SELECT 1 FROM journal)"))
-            .toList();
+    private static final List<String> TABLES_OF_LEVEL_24 = List.of("attributes", "body", "brake", "carried", "cohort",
+            "divergent", "epoch", "expired", "expiry", "file_time", "fill", "follower", "former", "garbage", "handoff",
+            "intent", "late", "lifecycle", "metachunk", "notification", "pack", "part", "proof", "renamed", "review",
+            "setting", "stream", "tag", "upload", "version", "write");
 
     private BackupJournal() {}
+
+    /** Returns the statements by which a migration stops the journal, whose triggers know none of its tables. */
+    static List<String> stop(String... tablesSinceLevel24) {
+        Stream<String> drops = Stream.concat(TABLES_OF_LEVEL_24.stream(), Stream.of(tablesSinceLevel24))
+                .flatMap(table -> Stream.of("insert", "delete", "update", "rekey")
+                        .map(event -> "DROP TRIGGER IF EXISTS journal_" + table + "_" + event));
+        return Stream.concat(drops, Stream.of("INSERT INTO journal SELECT NULL, log_time, '" + STOPPED
+                + "', 0, 0, 0 FROM container WHERE EXISTS (SELECT 1 FROM journal)")).toList();
+    }
 
     static boolean isActive(Database file) {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && isRunning(file);

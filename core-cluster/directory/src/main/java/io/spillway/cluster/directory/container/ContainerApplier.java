@@ -35,7 +35,7 @@ final class ContainerApplier {
             throw new DamagedFileException("this node has an earlier file of bucket " + tx.header().ref);
         }
         if (tx.header().state == Header.State.DROPPED
-                || (tx.header().state == Header.State.CLOSED && isWrite(command))) {
+                || (tx.header().state == Header.State.CLOSED && isWrite(command) && !isOfDeletedHistory(command))) {
             return new Outcome.Refused(new Refusal.NoSuchContainer());
         }
         if (tx.header().state == Header.State.FOLLOWING && isOfWriter(command)) {
@@ -59,6 +59,9 @@ final class ContainerApplier {
             case HistoryCommand.ConfigureProtection configure -> ProtectionRow.configure(tx, configure);
             case HistoryCommand.RollBack back -> Rollbacks.apply(tx, back);
             case HistoryCommand.PurgeHistory purge -> HistoryBatches.purge(tx, purge);
+            case HistoryCommand.CorrectHistoryTimes _ -> HistoryClock.correctIfAhead(tx);
+            case HistoryCommand.NoteWave note -> HistoryActivity.noteWave(tx, note.wave());
+            case HistoryCommand.SettleWave _ -> HistoryActivity.settleWave(tx);
             case HistoryCommand.SeedProtection _ -> UnprotectedTable.seed(tx);
             case HistoryCommand.MarkUnprotected mark -> UnprotectedTable.mark(tx, mark);
             case HistoryCommand.PublishRecoveryPoint publish -> ProtectionRow.publish(tx, publish);
@@ -183,6 +186,11 @@ final class ContainerApplier {
                 yield new Outcome.Done();
             }
         };
+    }
+
+    /** A deleted bucket keeps its history, and that still takes these commands. */
+    private static boolean isOfDeletedHistory(ContainerCommand command) {
+        return command instanceof HistoryCommand.CorrectHistoryTimes || command instanceof HistoryCommand.SettleWave;
     }
 
     private static boolean isWrite(ContainerCommand command) {

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.ObjectLock;
@@ -178,7 +179,12 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                 }
             }
             OperationTable.forgetOld(database, header.level, header.time, operations.size());
-            ContainerApplier.forgetOld(new Transaction(database, header, header.time), before);
+            // A clock that is ahead must not end the history early.
+            long passed = header.level.isAtLeast(FormatLevel.V26) && !operations.isEmpty()
+                    ? operations.getLast().passed().toEpochMilli()
+                    : header.time;
+            ContainerApplier.forgetOld(
+                    new Transaction(database, header, header.time, passed, header.time, Origin.APPLIANCE), before);
             header.applied = position;
             header.store(database);
             return new Applied(outcomes, work(database, header,

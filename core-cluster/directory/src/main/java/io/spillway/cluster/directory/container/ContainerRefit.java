@@ -134,10 +134,16 @@ public final class ContainerRefit {
             header.applied = LogPosition.START;
             HandoffState.clear(file, header);
             // A restored node belongs to no pair of sites.
-            header.state = header.state == Header.State.FOLLOWING ? Header.State.OPEN : header.state;
+            boolean followed = header.state == Header.State.FOLLOWING;
+            header.state = followed ? Header.State.OPEN : header.state;
             header.time = Math.max(header.time, manner.now().toEpochMilli());
             Backups.restored(header, backup);
+            // The file's time may be ahead from a fast clock, which must not date what the restore logs.
+            long now = manner.now().toEpochMilli();
             Transaction tx = new Transaction(file, header, header.time);
+            if (followed) {
+                ReplicatedHistory.startWriting(tx.at(now));
+            }
             // Positions behind the copy are given once more, and mean other changes.
             ChangeTable.nextEpoch(file, header.lastChange);
             ChangeTable.dropAll(tx);
@@ -153,7 +159,7 @@ public final class ContainerRefit {
                 case GOES -> close(tx, manner.graces());
             };
             Optional<Rebuilt.Protected> protection = fate == Fate.STAYS
-                    ? Fallback.apply(tx, manner.volumes(), made, manner.now())
+                    ? Fallback.apply(tx.at(now), manner.volumes(), made, manner.now())
                     : Optional.empty();
             header.counted = header.lastChange;
             header.store(file);

@@ -185,12 +185,19 @@ final class ContainerSchema {
                               holding INTEGER NOT NULL, owner BLOB NOT NULL, idx INTEGER NOT NULL,
                               PRIMARY KEY (holding, owner, idx)) STRICT, WITHOUT ROWID""",
                     BackupJournal.SCHEMA, HeldTable.NEEDS_FILL.formatted("main"))),
-                    new FileFormat.Migration(FormatLevel.V25, level25())));
+                    new FileFormat.Migration(FormatLevel.V25, level25()),
+                    new FileFormat.Migration(FormatLevel.V26, level26())));
 
     private ContainerSchema() {}
 
     private static List<String> level25() {
         return Stream.of(List.of(ProtectionRow.SCHEMA), HistoryLog.SCHEMA, List.of(HistoryBatches.SCHEMA),
-                UnprotectedTable.SCHEMA, List.of(ReadTable.SCHEMA), BackupJournal.STOP).flatMap(List::stream).toList();
+                UnprotectedTable.SCHEMA, List.of(ReadTable.SCHEMA), BackupJournal.stop()).flatMap(List::stream).toList();
+    }
+
+    private static List<String> level26() {
+        return Stream.concat(Stream.of(HistoryNotes.SCHEMA), BackupJournal
+                .stop("heat", "history", "history_activity", "history_batch", "protection", "unprotected").stream())
+                .toList();
     }
 }

@@ -348,6 +348,13 @@ final class ExpiredTable {
                 + " AND e.time>? AND NOT (e." + ExpiryBrake.IS_LEFT + ")", row -> Ids.version(row.bytes(1)), key, time);
     }
 
+    /** Returns when a rule expired a version, if one did. */
+    static Optional<Long> timeOfExpiry(Database file, VersionRow version) {
+        return version.shelf() instanceof Shelf.Expired(long batch, var _)
+                ? file.one("SELECT time FROM expiry WHERE id=?", row -> row.number(1), batch)
+                : Optional.empty();
+    }
+
     /** Removes the row of a version that comes back. */
     static void takeOut(Transaction tx, VersionRow version) {
         version.delete(tx);

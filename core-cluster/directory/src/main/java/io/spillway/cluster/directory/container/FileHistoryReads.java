@@ -16,6 +16,7 @@ import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -67,7 +68,9 @@ abstract class FileHistoryReads implements HistoryReads {
         List<Step> steps = new ArrayList<>();
         for (byte[] key : keys) {
             KeyAsOf state = KeyAsOf.of(file, Ids.key(key), moment.toEpochMilli(), logged);
-            state.action(row -> row.value().lock().holds(time)).map(state::step).ifPresent(steps::add);
+            state.action(row -> row.value().lock().holds(time))
+                    .map(action -> logged ? action : VersionGaps.guard(time, state, action, moment.toEpochMilli()))
+                    .map(state::step).ifPresent(steps::add);
         }
         return new History.Steps(steps,
                 keys.size() < History.MAX_KEYS ? Optional.empty() : Optional.of(Ids.key(keys.getLast())));
@@ -121,7 +124,29 @@ abstract class FileHistoryReads implements HistoryReads {
 
     @Override
     public List<History.Activity> activity(Instant from, Duration step) {
-        return hasTables() ? HistoryLog.activity(file, from, step) : List.of();
+        return hasTables() ? HistoryActivity.byPeriod(file, from, step) : List.of();
+    }
+
+    @Override
+    public History.Waves waves() {
+        return HistoryActivity.waves(file);
+    }
+
+    @Override
+    public boolean isHistoryAhead(long time) {
+        Header header = Header.load(file);
+        return header.state != Header.State.FOLLOWING
+                && HistoryClock.isAhead(file, ProtectionRow.load(file, header), time);
+    }
+
+    @Override
+    public List<ClockFault> clockFaults() {
+        return HistoryClock.faults(file);
+    }
+
+    @Override
+    public History.Changed changedByRollback(String job, long position) {
+        return Rollbacks.changedBy(file, job, position);
     }
 
     @Override

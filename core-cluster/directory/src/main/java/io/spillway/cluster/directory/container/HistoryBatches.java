@@ -10,9 +10,11 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.SectionHistory;
 import io.spillway.cluster.directory.container.VersionRow.Shelf;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
@@ -91,7 +93,15 @@ final class HistoryBatches {
 
     /** @param atLeast milliseconds for which it is kept, even if the history is shorter */
     static void setAside(Transaction tx, VersionRow version, long atLeast) {
-        long now = tx.date().toEpochMilli();
+        setAside(tx, version, atLeast, tx.commitTime());
+    }
+
+    /** Sets a version aside as of the primary's last event, so that a purge there ends it here too. */
+    static void setAsideReplica(Transaction tx, VersionRow version, SectionHistory sent) {
+        setAside(tx, version, 0, sent.latest());
+    }
+
+    private static void setAside(Transaction tx, VersionRow version, long atLeast, long now) {
         long until = tx.now() + Math.max(atLeast, ProtectionRow.of(tx).keepAt(tx.passed()));
         Batch batch = tx.file().one("SELECT * FROM history_batch ORDER BY id DESC LIMIT 1", Batch::read)
                 .filter(open -> open.versions < MAX_VERSIONS && open.place == Place.LOCAL && open.until >= until
@@ -152,18 +162,37 @@ final class HistoryBatches {
     }
 
     static Outcome purge(Transaction tx, HistoryCommand.PurgeHistory command) {
-        long before = Math.min(command.before().toEpochMilli(), tx.date().toEpochMilli());
+        long before = Math.min(command.before().toEpochMilli(), tx.commitTime());
+        int ended = endBefore(tx, before, PURGED_AT_ONCE);
+        if (ended > 0 && HistoryNotes.exist(tx)) {
+            // A secondary's positions are the primary's, so it must not count a change of its own.
+            if (tx.header().state == Header.State.OPEN) {
+                ReplicatedHistory.notePurge(tx, before);
+                tx.recordSettings();
+            }
+        } else if (ended > 0 && tx.header().isInUse()) {
+            tx.recordSettings();
+        }
+        return new Outcome.Moved(ended + HistoryLog.trim(tx));
+    }
+
+    /** Hands the batches up to a time to the collector, and returns their number. */
+    static int endBefore(Transaction tx, long before, int limit) {
         ProtectionRow.of(tx).since(before).store(tx);
         List<Long> ended = tx.file().all("SELECT id FROM history_batch WHERE last<=? ORDER BY id LIMIT ?",
-                row -> row.number(1), before, PURGED_AT_ONCE);
+                row -> row.number(1), before, limit);
         for (long id : ended) {
             tx.file().update("DELETE FROM history_batch WHERE id=?", id);
             GarbageTable.end(tx, new GarbageNote.ExpiredVersions(id, tx.instant()));
         }
-        if (!ended.isEmpty() && tx.header().isInUse()) {
-            tx.recordSettings();
+        return ended.size();
+    }
+
+    static void redate(Transaction tx, ClockFault fault) {
+        for (Batch batch : tx.file().all("SELECT * FROM history_batch WHERE last>=?", Batch::read, fault.wrongFrom())) {
+            new Batch(batch.id, fault.correct(batch.opened), fault.correct(batch.last), batch.until, batch.versions,
+                    batch.bytes, batch.place).store(tx);
         }
-        return new Outcome.Moved(ended.size() + HistoryLog.trim(tx));
     }
 
     /** Whether a version went into the history before a time, and did not come there by a rule. */

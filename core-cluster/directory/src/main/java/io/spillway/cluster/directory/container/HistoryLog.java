@@ -2,7 +2,6 @@ package io.spillway.cluster.directory.container;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,10 +22,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The log of what happened to each key, from which {@link KeyAsOf} tells what it held at a moment, and the counts of overwrites and
- * deletes for each minute and access key.
- */
+/** The log of what happened to each key, from which {@link KeyAsOf} tells what it held at a moment. */
 final class HistoryLog {
     static final List<String> SCHEMA = List.of(
             """
@@ -42,7 +38,7 @@ final class HistoryLog {
                       deletes INTEGER NOT NULL, PRIMARY KEY (minute, origin)) STRICT, WITHOUT ROWID""");
     /** Who makes the changes of a rollback. They are logged even while the history is off, so that it can be undone. */
     static final Origin ROLLBACK = new Origin(History.ROLLBACK, Origin.Way.RULE);
-    private static final long MINUTE = 60_000;
+    
     /** More than a second of writes adds. */
     private static final long TRIMMED_AT_ONCE = 20_000;
     /** More than lie between the two halves of a rename, which one command logs. */
@@ -57,7 +53,7 @@ final class HistoryLog {
         ADDED, REMOVED, EDITED
     }
 
-    /** @param position of the bucket's change; 0 for one that a rollback made */
+    /** @param position of the bucket's change; negated if a rollback made it, and below level 26 then 0 */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
     record Event(long seq, long time, byte[] key, byte[] version, Kind kind, long position, byte @Nullable [] before) {
         static Event read(Row row) throws SQLException {
@@ -67,6 +63,14 @@ final class HistoryLog {
                     row.number(6), row.bytesOrNull(7));
             row.require("history", 8);
             return event;
+        }
+
+        Event at(long corrected) {
+            return new Event(seq, corrected, key, version, kind, position, before);
+        }
+
+        long change() {
+            return Math.abs(position);
         }
 
         void store(Transaction tx) {
@@ -102,7 +106,7 @@ final class HistoryLog {
                 // A rename or a rollback may bring an old version behind the seed's position.
                 boolean mayBeOld = ProtectionRow.of(tx).seed() != null && tx.origin().way() != Origin.Way.DIRECT
                         && tx.origin().way() != Origin.Way.FORM;
-                UnprotectedTable.add(tx, row, mayBeOld ? 0 : tx.date().toEpochMilli());
+                UnprotectedTable.add(tx, row, mayBeOld ? 0 : tx.commitTime());
                 count(tx, replaces ? 1 : 0, 0);
             }
             case MARKER -> {
@@ -138,22 +142,16 @@ final class HistoryLog {
     }
 
     private static void append(Transaction tx, VersionRow row, Kind kind, byte @Nullable [] before) {
-        new Event(last(tx.file()) + 1, tx.date().toEpochMilli(), row.utf8(), row.raw(), kind,
-                isRollback(tx) ? 0 : tx.stamp(), before).store(tx);
+        long seq = last(tx.file()) + 1;
+        long ofRollback = HistoryNotes.exist(tx) ? -tx.stamp() : 0;
+        new Event(seq, HistoryClock.timeOfNextEvent(tx, seq), row.utf8(), row.raw(), kind,
+                isRollback(tx) ? ofRollback : tx.stamp(), before).store(tx);
     }
 
     private static void count(Transaction tx, int overwrites, int deletes) {
         if (overwrites + deletes > 0 && tx.origin().way() != Origin.Way.RULE && !isRollback(tx)) {
-            note(tx, overwrites, deletes);
+            HistoryActivity.count(tx, overwrites, deletes);
         }
-    }
-
-    static void note(Transaction tx, int overwrites, int deletes) {
-        long time = tx.date().toEpochMilli();
-        tx.file().update("""
-                INSERT INTO history_activity VALUES (?,?,?,?,?) ON CONFLICT DO UPDATE
-                SET overwrites=overwrites+excluded.overwrites, deletes=deletes+excluded.deletes""",
-                time / MINUTE, tx.origin().by(), time, overwrites, deletes);
     }
 
     /** Encrypting an object gives it another id, but is no change of its content, and its plaintext must not be kept. */
@@ -162,7 +160,7 @@ final class HistoryLog {
         if (!protection.exists()) {
             return commit.get();
         }
-        byte[] origin = Renames.find(tx.file(), old.version()).map(keys -> keys.origin().utf8()).orElse(old.utf8());
+        List<byte[]> keys = keysOf(tx, old);
         UnprotectedTable.remove(tx, old.raw());
         tx.header().protection = ProtectionRow.NONE;
         Outcome outcome;
@@ -171,13 +169,23 @@ final class HistoryLog {
         } finally {
             tx.header().protection = protection;
         }
-        for (byte[] key : List.of(old.utf8(), origin)) {
+        replaceVersion(tx, keys, old, next);
+        VersionTable.narrow(tx.file(), old.key(), next).ifPresent(row -> UnprotectedTable.add(tx, row, 0));
+        return outcome;
+    }
+
+    /** Returns the present key of a version, and the key that it was written with. */
+    static List<byte[]> keysOf(Transaction tx, VersionRow row) {
+        return List.of(row.utf8(),
+                Renames.find(tx.file(), row.version()).map(keys -> keys.origin().utf8()).orElse(row.utf8()));
+    }
+
+    static void replaceVersion(Transaction tx, List<byte[]> keys, VersionRow old, VersionId next) {
+        for (byte[] key : keys) {
             tx.file().all("SELECT * FROM history WHERE key=? AND version=?", Event::read, key, old.raw())
                     .forEach(event -> new Event(event.seq, event.time, event.key, Ids.raw(next), event.kind,
                             event.position, event.before).store(tx));
         }
-        VersionTable.narrow(tx.file(), old.key(), next).ifPresent(row -> UnprotectedTable.add(tx, row, 0));
-        return outcome;
     }
 
     /** The events of a key after a time, oldest first. */
@@ -237,6 +245,45 @@ final class HistoryLog {
         return file.one("SELECT max(seq) FROM history", row -> row.number(1)).orElseThrow();
     }
 
+    static long lastTime(Database file) {
+        return lastTimeUpTo(file, Long.MAX_VALUE).orElse(0L);
+    }
+
+    static Optional<Event> before(Database file, long seq) {
+        return file.one("SELECT * FROM history WHERE seq<? ORDER BY seq DESC LIMIT 1", Event::read, seq);
+    }
+
+    static List<Event> page(Database file, long after, int limit) {
+        return file.all("SELECT * FROM history WHERE seq>? ORDER BY seq LIMIT ?", Event::read, after, limit);
+    }
+
+    /** Returns the number of the last event before a time, or 0. */
+    static long lastBefore(Database file, long time) {
+        return file.one("SELECT seq FROM history WHERE time<? ORDER BY seq DESC LIMIT 1", row -> row.number(1), time)
+                .orElse(0L);
+    }
+
+    /**
+     * Finds the number of the last event up to a change by binary search. Events before {@code since} count as earlier,
+     * because their positions may have been given again.
+     */
+    static long lastUpToChange(Database file, long position, long since) {
+        long low = Math.max(0, first(file) - 1);
+        for (long high = last(file); low < high;) {
+            long middle = (low + high + 1) >>> 1;
+            if (before(file, middle + 1).filter(event -> event.change() > position && event.time >= since).isEmpty()) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    static void removeAfter(Transaction tx, long seq) {
+        tx.file().update("DELETE FROM history WHERE seq>?", seq);
+    }
+
     private static long first(Database file) {
         return file.one("SELECT min(seq) FROM history", row -> row.number(1)).orElseThrow();
     }
@@ -276,19 +323,9 @@ final class HistoryLog {
             protection.since(file.one("SELECT max(time) FROM history WHERE seq<?", row -> row.number(1), end)
                     .orElseThrow()).store(tx);
             file.update("DELETE FROM history WHERE seq<?", end);
-            file.update("DELETE FROM history_activity WHERE minute<?",
-                    Math.min(over, tx.passed() - MIN_ACTIVITY) / MINUTE);
+            HistoryActivity.trim(tx, Math.min(over, tx.passed() - MIN_ACTIVITY));
+            HistoryClock.trim(tx, end);
         }
         return end - first;
-    }
-
-    static List<History.Activity> activity(Database file, Instant from, Duration step) {
-        long minutes = Math.max(1, step.toMinutes());
-        return file.all("""
-                SELECT minute/?1*?1, origin, min(first), sum(overwrites), sum(deletes) FROM history_activity
-                WHERE minute>=?2 GROUP BY 1, 2 ORDER BY 1, 2""",
-                row -> new History.Activity(Instant.ofEpochMilli(row.number(1) * MINUTE), row.text(2),
-                        Instant.ofEpochMilli(row.number(3)), row.number(4), row.number(5)),
-                minutes, from.toEpochMilli() / MINUTE);
     }
 }

@@ -10,6 +10,7 @@ import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.directory.ClockFault;
 
 /** The reads behind {@link History} and {@link ProtectionQueue}. Their times are the directory's, in milliseconds. */
 public interface HistoryReads {
@@ -22,6 +23,14 @@ public interface HistoryReads {
     History.Listing listAsOf(Instant moment, String folder, String after, long passed);
 
     List<History.Activity> activity(Instant from, Duration step);
+
+    History.Waves waves();
+
+    boolean isHistoryAhead(long time);
+
+    List<ClockFault> clockFaults();
+
+    History.Changed changedByRollback(String job, long position);
 
     List<ProtectionQueue.Queued> unprotected(Standing standing, Instant from, Optional<VersionId> after, int limit);
 

@@ -99,7 +99,7 @@ record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, 
     }
 
     /** An import gives a version an earlier date than its id has. */
-    private static long written(VersionRow row) {
+    static long written(VersionRow row) {
         return Math.max(row.created(), row.version().written().toEpochMilli());
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -68,10 +69,30 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
 
     /** For how long versions are kept now; 0 if they are not. */
     long keepAt(long passed) {
-        return Math.max(Math.max(keep, target == null ? 0 : PROTECTED_KEEP), passed < formerUntil ? formerKeep : 0);
+        return Math.max(historyAt(passed), target == null ? 0 : PROTECTED_KEEP);
     }
 
-    /** Whether changes are logged. Those that come from another site are not. */
+    /** The length of the history that a policy has asked for, which is what a secondary site keeps too. */
+    long historyAt(long passed) {
+        return Math.max(keep, passed < formerUntil ? formerKeep : 0);
+    }
+
+    /** A secondary keeps the primary's length as a former one, which ends unless its own policy confirms it. */
+    ProtectionRow inherit(long length) {
+        return new ProtectionRow(target, Math.min(keep, length), length, Long.MAX_VALUE, since, point, mark, seed);
+    }
+
+    ProtectionRow inheritedUntil(long time) {
+        return new ProtectionRow(target, keep, formerKeep, Math.min(formerUntil, time), since, point, mark, seed);
+    }
+
+    /** The recovery point is withdrawn, since its backup has the wrong times. */
+    ProtectionRow redated(ClockFault fault) {
+        long start = since < fault.wrongFrom() ? since : fault.correct(since) - 1;
+        return new ProtectionRow(target, keep, formerKeep, formerUntil, start, null, null, seed);
+    }
+
+    /** Whether changes are logged. Those of another site bring their events along. */
     static boolean logs(Transaction tx) {
         return tx.header().state == Header.State.OPEN && of(tx).keepAt(tx.passed()) > 0;
     }
@@ -103,7 +124,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         boolean shortens = keep < old.keep;
         var next = new ProtectionRow(target, keep, shortens ? inForce : old.formerKeep,
                 shortens ? tx.passed() + History.SHORTENING.toMillis() : old.formerUntil,
-                inForce == 0 ? tx.date().toEpochMilli() : old.since, old.point, old.mark, old.seed);
+                inForce == 0 ? tx.commitTime() : old.since, old.point, old.mark, old.seed);
         if (!Objects.equals(target, old.target)) {
             UnprotectedTable.clear(tx);
             next = next.published(null, null).seeded(target == null ? null : new byte[0]);
@@ -113,13 +134,19 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         return new Outcome.Done();
     }
 
-    /** Begins again after changes that were not logged: those of another site. */
-    static void restart(Transaction tx) {
+    /** Begins the history again, after changes of another site that were not logged. */
+    static void restartHistory(Transaction tx) {
+        if (of(tx).exists()) {
+            of(tx).since(tx.commitTime()).store(tx);
+        }
+    }
+
+    /** Has all versions queued for the target again, since those from another site were not. */
+    static void restartCopies(Transaction tx) {
         ProtectionRow row = of(tx);
         if (row.exists()) {
             UnprotectedTable.clear(tx);
-            row.since(tx.date().toEpochMilli()).published(null, null).seeded(row.target == null ? null : new byte[0])
-                    .store(tx);
+            row.published(null, null).seeded(row.target == null ? null : new byte[0]).store(tx);
         }
     }
 

@@ -158,7 +158,7 @@ final class Relocation {
             tx.record(Change.Kind.RECALLED, version);
         } else {
             // Until the next round, a restore takes the way back.
-            localOnly(tx, version, tx.date().toEpochMilli());
+            localOnly(tx, version, tx.commitTime());
         }
     }
 
@@ -182,7 +182,7 @@ final class Relocation {
         localOnly(tx, version, 0);
     }
 
-    private static WayBack wayBack(Transaction tx, VersionRow version, String storageClass) {
+    static WayBack wayBack(Transaction tx, VersionRow version, String storageClass) {
         return new WayBack(new Generation(version.key(), version.version(), version.size(), version.digest()),
                 storageClass, places(tx, version));
     }

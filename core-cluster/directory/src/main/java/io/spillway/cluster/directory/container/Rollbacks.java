@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.History.Action;
 import io.spillway.cluster.api.history.History.Step;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -19,6 +20,7 @@ import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.container.VersionRow.Shelf;
+import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.RuleBrokenException;
 
 /** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
@@ -28,7 +30,31 @@ final class Rollbacks {
     /** What a rule had expired is exempt from rules for so long, as after an undelete. */
     private static final Duration EXEMPT = Duration.ofDays(30);
 
+    /** More than the rollbacks that can be open at once. */
+    private static final int COUNTED_JOBS = 32;
+    /** By the position at which the job was planned. */
+    private static final HistoryNotes<Counted> COUNTS = new HistoryNotes<>("rollback", Counted.class);
+
+    record Counted(String job, History.Changed changed) {}
+
     private Rollbacks() {}
+
+    static History.Changed changedBy(Database file, String job, long position) {
+        return COUNTS.find(file, position).filter(counted -> counted.job.equals(job)).map(Counted::changed)
+                .orElse(History.Changed.NONE);
+    }
+
+    private static void count(Transaction tx, HistoryCommand.RollBack command, List<Step> steps) {
+        if (!HistoryNotes.exist(tx)) {
+            HistoryActivity.count(tx, (int) steps.stream()
+                    .filter(step -> step.action() != Action.SKIPPED && step.action() != Action.GONE).count(), 0);
+        } else if (command.job().isPresent()) {
+            String job = command.job().get();
+            long position = command.position();
+            COUNTS.put(tx, position, new Counted(job, changedBy(tx.file(), job, position).plus(steps)));
+            COUNTS.trim(tx, Long.MAX_VALUE, COUNTED_JOBS);
+        }
+    }
 
     static Outcome apply(Transaction by, HistoryCommand.RollBack command) {
         Transaction tx = by.by(HistoryLog.ROLLBACK);
@@ -45,6 +71,7 @@ final class Rollbacks {
         for (HistoryCommand.RollBack.Key key : command.keys()) {
             KeyAsOf state = KeyAsOf.of(tx.file(), key.key(), moment, logged);
             state.action(row -> row.value().lock().holds(tx))
+                    .map(action -> logged || !HistoryNotes.exist(tx) ? action : VersionGaps.guard(tx, state, action, moment))
                     .map(action -> state.position() > command.position() ? Action.SKIPPED : action)
                     .ifPresent(action -> {
                         if (action != Action.SKIPPED && action != Action.GONE) {
@@ -56,8 +83,7 @@ final class Rollbacks {
                         steps.add(state.step(action));
                     });
         }
-        HistoryLog.note(tx, (int) steps.stream()
-                .filter(step -> step.action() != Action.SKIPPED && step.action() != Action.GONE).count(), 0);
+        count(tx, command, steps);
         return new Outcome.RolledBack(steps);
     }
 

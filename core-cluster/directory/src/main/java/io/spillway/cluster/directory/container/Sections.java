@@ -57,6 +57,7 @@ final class Sections {
     private final Database file;
     private final Header header;
     private final Ask ask;
+    private final ReplicatedHistory.Outgoing history;
     private final List<Item> items = new ArrayList<>();
     private final Set<Place> told = new HashSet<>();
     private final Map<VersionId, Section.Renamed> renamed = new LinkedHashMap<>();
@@ -77,6 +78,7 @@ final class Sections {
         this.file = file;
         this.header = Header.load(file);
         this.ask = ask;
+        this.history = new ReplicatedHistory.Outgoing(file, header, ask.there().position());
         this.hasRenames = Renames.any(file);
         this.late = StreamRow.countLate(file) > 0;
         this.points = !ask.readable().isEmpty() && ChangeTable.followers(file).stream()
@@ -153,6 +155,7 @@ final class Sections {
             settings |= change.slot().isEmpty();
             // Counted, so that the smallest section holds the settings alone.
             bytes += change.slot().isEmpty() ? 1 : 0;
+            bytes += history.add(change);
             change.slot()
                     .ifPresent(slot -> tellChanged(change.kind(), slot.key(), slot.publicId().orElse(VersionId.NULL)));
         }
@@ -189,7 +192,8 @@ final class Sections {
         boolean rejoins = !ask.there().epochs().equals(epochs) && DivergentTable.exists(file);
         return new Section(epochs, ask.there().position(), to, complete, stretch,
                 rejoins ? Optional.of(settings(file, header)) : settings, items,
-                renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())), omitsAfter);
+                renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())), omitsAfter,
+                history.upTo(to));
     }
 
     /** Lists slots behind a mark, as many as there is room for, and those that the other site is to keep as they are. */

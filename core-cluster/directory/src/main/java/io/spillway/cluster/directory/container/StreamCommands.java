@@ -16,10 +16,12 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.event.NotificationRule;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.TransitionState.Released;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.Outcome;
@@ -30,6 +32,7 @@ import io.spillway.cluster.directory.Section.Item;
 import io.spillway.cluster.directory.Section.Pointer;
 import io.spillway.cluster.directory.Section.Settings;
 import io.spillway.cluster.directory.Section.Stretch;
+import io.spillway.cluster.directory.SectionHistory;
 import io.spillway.cluster.directory.StreamCommand.Arrived;
 import io.spillway.cluster.directory.StreamCommand.GoBack;
 import io.spillway.cluster.directory.StreamCommand.StartWriting;
@@ -49,6 +52,8 @@ final class StreamCommands {
     private final Map<VersionId, Arrived> arrived;
     private final Set<ObjectKey> changed = new LinkedHashSet<>();
     private StreamRow stream;
+    /** Present while a section is taken whose replaced versions go into the history. */
+    private Optional<SectionHistory> history = Optional.empty();
 
     private StreamCommands(Transaction tx, List<Arrived> arrived, Graces graces, StreamRow stream) {
         this.tx = tx;
@@ -110,6 +115,8 @@ final class StreamCommands {
     private void take(Section section) {
         ChangeTable.replaceEpochs(tx.file(), section.epochs());
         section.settings().ifPresent(this::set);
+        boolean lists = !stream.whole() || section.stretch().filter(stretch -> stretch.after().isEmpty()).isPresent();
+        history = ReplicatedHistory.take(tx, section, lists) ? section.history() : Optional.empty();
         ReplicatedRenames.apply(tx, section, this::evict, changed::add);
         section.renamed().orElse(List.of()).forEach(renamed -> noteStamp(renamed.stamp()));
         settle();
@@ -117,6 +124,8 @@ final class StreamCommands {
         settle();
         section.stretch().ifPresent(stretch -> removeOthers(section, stretch));
         settle();
+        history.flatMap(SectionHistory::purgedBefore)
+                .ifPresent(before -> HistoryBatches.endBefore(tx, before, Integer.MAX_VALUE));
         boolean mends = stream.whole() && section.stretch().flatMap(Stretch::after).isPresent();
         boolean whole = mends
                 || section.stretch().map(stretch -> stretch.last().isEmpty()).orElse(stream.whole());
@@ -135,6 +144,7 @@ final class StreamCommands {
 
     private void set(Settings settings) {
         Header header = tx.header();
+        VersionGaps.noteVersioning(tx, settings.versioning());
         header.versioning = settings.versioning();
         header.locking = settings.locking().orElse(null);
         header.mostObjects = settings.mostObjects().orElse(null);
@@ -151,7 +161,9 @@ final class StreamCommands {
             case Item.Gone _ -> remove(held);
             case Item.Marker marker -> {
                 if (held.filter(row -> row.version().equals(marker.version())).isEmpty() && remove(held)) {
-                    FormerTable.arrive(tx, marker);
+                    if (!HistoryNotes.exist(tx) || ExpiredTable.takeBack(tx, marker.key(), marker.version()).isEmpty()) {
+                        FormerTable.arrive(tx, marker);
+                    }
                     changed.add(marker.key());
                 }
                 yield true;
@@ -193,7 +205,14 @@ final class StreamCommands {
                 }
                 placeBytes(version);
             }
-            boolean _ = remove(replaced);
+            if (history.isPresent() && replaced.filter(row -> isEncryptionOf(row, version)).isPresent()) {
+                VersionRow plaintext = replaced.get();
+                HistoryLog.replaceVersion(tx, HistoryLog.keysOf(tx, plaintext), plaintext, version.version());
+                VersionTable.remove(tx, plaintext, graces);
+                changed.add(plaintext.key());
+            } else {
+                boolean _ = remove(replaced);
+            }
             same = ExpiredTable.takeBack(tx, version.key(), version.version());
             same.ifPresent(row -> DivergentTable.keepLock(tx, row, version.head().lock()));
         }
@@ -215,6 +234,16 @@ final class StreamCommands {
         version.origin()
                 .ifPresent(origin -> Renames.remember(tx, version.version(), new Renames.Keys(origin, version.key())));
         return missing.isEmpty();
+    }
+
+    /** Whether the primary has only encrypted an object. The history must not keep its plaintext. */
+    private boolean isEncryptionOf(VersionRow row, Item.Version next) {
+        return Envelope.isIn(next.head().attributes()) && row.modified().equals(next.modified())
+                && row.value().etag().equals(next.head().etag())
+                && !Envelope.isIn(VersionTable.whole(tx.file(), row).head().attributes())
+                && HistoryLog.after(tx.file(), row.utf8(), row.modified().toEpochMilli()).stream().noneMatch(
+                        event -> event.kind() == HistoryLog.Kind.REMOVED && Arrays.equals(event.version(), row.raw())
+                                && event.change() == next.stamp());
     }
 
     /** As most are; then it takes its place at once. */
@@ -241,8 +270,11 @@ final class StreamCommands {
     /** Points a version at other bytes than those that it has here, which become garbage. */
     private VersionRow replaceBytes(Item.Version version, VersionRow row) {
         if (row.value().placement() != Placement.LOCAL) {
-            GarbageTable.noteShare(tx, row.raw(), Optional.empty(),
-                    tx.after(graces.remote()));
+            // After a recall at the other site, a restore without the volumes can still read the pack.
+            Optional<GarbageNote.WayBack> wayBack = version.pointer().isEmpty() && HistoryNotes.exist(tx)
+                    ? Optional.of(Relocation.wayBack(tx, row, VersionTable.whole(tx.file(), row).storageClass()))
+                    : Optional.empty();
+            GarbageTable.noteShare(tx, row.raw(), wayBack, tx.after(graces.remote()));
         }
         int _ = MetachunkTable.dropAll(tx, row.raw());
         IntentTable.versionRemoved(tx, row.raw(), graces);
@@ -329,7 +361,14 @@ final class StreamCommands {
             return false;
         }
         held.ifPresent(row -> {
-            VersionTable.remove(tx, row, graces);
+            if (history.isPresent()) {
+                HistoryBatches.setAsideReplica(tx, row, history.get());
+            } else if (HistoryNotes.exist(tx)) {
+                // A late version that arrives after the promotion overwrites this one, as a client would.
+                HistoryBatches.replace(tx, row, graces);
+            } else {
+                VersionTable.remove(tx, row, graces);
+            }
             changed.add(row.key());
         });
         return true;
@@ -402,7 +441,7 @@ final class StreamCommands {
         if (header.state == Header.State.OPEN) {
             IntentCommands.giveUpAll(tx, "another site takes the writes now", command.graces());
             header.state = Header.State.FOLLOWING;
-            ProtectionRow.restart(tx);
+            ReplicatedHistory.stopWriting(tx);
             CarriedTable.forget(tx);
             ChangeTable.leave(tx, Section.SINCE_CHOSEN);
             // The other site may have been the primary for days, so only its sections tell how complete this one is.
@@ -452,6 +491,7 @@ final class StreamCommands {
             ExpiredTable.leaveBehind(tx, behind);
         }
         places.forEach(place -> settle(tx, place.key));
+        ReplicatedHistory.goBack(tx, to);
         header.lastChange = to;
         header.counted = Math.min(header.counted, to - 1);
         ChangeTable.replaceEpochs(tx.file(),
@@ -493,7 +533,7 @@ final class StreamCommands {
                     : new Outcome.Refused(new Refusal.NoSuchContainer());
         }
         header.state = Header.State.OPEN;
-        ProtectionRow.restart(tx);
+        ReplicatedHistory.startWriting(tx);
         if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V24)) {
             // What the other site has imported is older than this site's last policy run, so the next run has to be a full one.
             ReviewTable.forget(tx.file());

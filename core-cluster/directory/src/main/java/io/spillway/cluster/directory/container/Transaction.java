@@ -6,7 +6,9 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
@@ -33,6 +35,11 @@ record Transaction(Database file, Header header, long now, long passed, long clo
         return new Transaction(file, header, now, passed, clock, other, imported);
     }
 
+    /** The same operation by a clock that is trusted, and that is not ahead of the file's time. */
+    Transaction at(long trusted) {
+        return new Transaction(file, header, now, trusted, trusted, origin, imported);
+    }
+
     Transaction importing(Instant modified) {
         return new Transaction(file, header, now, passed, clock, origin, Optional.of(modified));
     }
@@ -48,6 +55,13 @@ record Transaction(Database file, Header header, long now, long passed, long clo
     Instant date() {
         long date = Math.min(now, Math.max(clock, passed));
         return Instant.ofEpochMilli(imported.isEmpty() ? date : Math.clamp(imported.get().toEpochMilli(), 0, date));
+    }
+
+    /** The time of this operation in the history, whatever date its object has. */
+    long commitTime() {
+        return header.level.isAtLeast(FormatLevel.V26)
+                ? Operation.commitTime(now, passed, clock)
+                : date().toEpochMilli();
     }
 
     /** How much less time than that of the operations has certainly passed. */

@@ -9,6 +9,7 @@ import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
@@ -67,6 +68,16 @@ final class UnprotectedTable {
     static void remove(Transaction tx, byte[] version) {
         if (ProtectionRow.of(tx).target() != null) {
             tx.file().update("DELETE FROM unprotected WHERE version=?", version);
+        }
+    }
+
+    static void redate(Transaction tx, ClockFault fault) {
+        List<Entry> page = page(tx.file(), Standing.WAITING, fault.wrongFrom(), new byte[0], SEEDED_AT_ONCE);
+        while (!page.isEmpty()) {
+            // No entry moves forward, so none is met twice.
+            page.forEach(entry -> new Entry(entry.version, entry.key, entry.size,
+                    Math.min(entry.time, fault.correct(entry.time))).store(tx, "REPLACE", Standing.WAITING));
+            page = page(tx.file(), Standing.WAITING, page.getLast().time, page.getLast().version, SEEDED_AT_ONCE);
         }
     }
 

@@ -220,6 +220,7 @@ record VersionLock(ObjectLock terms, long ends) {
             return new Outcome.Refused(new Refusal.WrongVersioning("An Object Lock configuration is present on this"
                     + " bucket, so the versioning state cannot be changed."));
         }
+        VersionGaps.noteVersioning(tx, versioning);
         tx.recordSettings();
         tx.header().versioning = versioning;
         return new Outcome.Done();

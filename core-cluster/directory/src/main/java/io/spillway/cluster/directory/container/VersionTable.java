@@ -357,6 +357,7 @@ final class VersionTable {
         Renames.forget(tx, id);
         UnprotectedTable.remove(tx, id);
         ReadTable.remove(tx, version);
+        VersionGaps.noteDestroyed(tx, version);
         tx.file().update("DELETE FROM attributes WHERE version=?", id);
         version.delete(tx);
     }

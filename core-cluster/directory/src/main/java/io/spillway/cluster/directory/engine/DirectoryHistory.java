@@ -7,13 +7,16 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.Candidates.Changed;
 import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
@@ -64,16 +67,55 @@ public final class DirectoryHistory implements History, ProtectionQueue {
     public Steps differences(ContainerRef bucket, Instant moment, String prefix, Optional<ObjectKey> after)
             throws ObjectStoreException {
         return router.read(bucket,
-                reads -> reads.differences(moment, prefix, after, router.time().now(), router.time().passed()));
+                reads -> reads.differences(moment, prefix, after, router.time().commitTime(), router.time().passed()));
     }
 
     @Override
-    public List<Step> rollBack(ContainerRef bucket, Instant moment, long position, List<ObjectKey> keys)
+    public List<Step> rollBack(ContainerRef bucket, Instant moment, long position, List<ObjectKey> keys, String job)
             throws ObjectStoreException {
         return ((Outcome.RolledBack) apply(new HistoryCommand.RollBack(bucket, moment, position, keys.stream()
                 .map(key -> new HistoryCommand.RollBack.Key(key,
                         VersionId.next(router.clock().millis(), ThreadLocalRandom.current())))
-                .toList()))).steps();
+                .toList(), Optional.of(job).filter(_ -> hasNotes())))).steps();
+    }
+
+    private boolean hasNotes() {
+        return router.level().isAtLeast(FormatLevel.V26);
+    }
+
+    @Override
+    public Changed changedBy(ContainerRef bucket, String job, long position) throws ObjectStoreException {
+        return hasNotes() ? router.read(bucket, reads -> reads.changedByRollback(job, position)) : Changed.NONE;
+    }
+
+    @Override
+    public void correctTimes(ContainerRef bucket) throws ObjectStoreException {
+        if (hasNotes() && router.read(bucket, reads -> reads.isHistoryAhead(router.time().commitTime()))) {
+            apply(new HistoryCommand.CorrectHistoryTimes(bucket));
+        }
+    }
+
+    @Override
+    public Optional<Uncertain> uncertainty(ContainerRef bucket, Instant moment) throws ObjectStoreException {
+        List<ClockFault> faults = hasNotes() ? router.read(bucket, ContainerReads::clockFaults) : List.of();
+        return faults.stream().filter(fault -> fault.obscures(moment.toEpochMilli())).findFirst()
+                .map(fault -> new Uncertain(Instant.ofEpochMilli(fault.earliest() - 1),
+                        Instant.ofEpochMilli(fault.latest())));
+    }
+
+    @Override
+    public Optional<Waves> waves(ContainerRef bucket) throws ObjectStoreException {
+        return hasNotes() ? Optional.of(router.read(bucket, ContainerReads::waves)) : Optional.empty();
+    }
+
+    @Override
+    public void noteWave(ContainerRef bucket, OpenWave wave) throws ObjectStoreException {
+        apply(new HistoryCommand.NoteWave(bucket, wave));
+    }
+
+    @Override
+    public void settleWave(ContainerRef bucket) throws ObjectStoreException {
+        apply(new HistoryCommand.SettleWave(bucket));
     }
 
     @Override

@@ -267,7 +267,7 @@ class ChangeLogTest {
                         <Expiration><Days>3</Days></Expiration></Rule></LifecycleConfiguration>""", SmallObjects.STAY)),
                 List.of(), Optional.empty(), Optional.empty(), Optional.empty());
         directory.stream().take(follows, new Section(List.of(), 0, 1, Instant.now(), Optional.empty(),
-                Optional.of(settings), List.of(), Optional.empty(), Optional.empty()), List.of());
+                Optional.of(settings), List.of(), Optional.empty(), Optional.empty(), Optional.empty()), List.of());
 
         assertThat(directory.deadlines(follows).orElseThrow().expiration("k", 1, Map.of(), Instant.now())).isPresent();
         assertThat(directory.candidates().withLifecycle()).extracting(found -> found.ref()).containsExactly(follows);

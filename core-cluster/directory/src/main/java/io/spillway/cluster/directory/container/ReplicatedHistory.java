@@ -1,0 +1,166 @@
+package io.spillway.cluster.directory.container;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.SectionHistory;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/**
+ * Gives a secondary site the primary's history. The primary sends the events of each section's changes, and the
+ * secondary sets aside the versions that sections replace. A version that was replaced before it was sent is known by
+ * its events alone, so a rollback reports it as gone.
+ */
+final class ReplicatedHistory {
+    /** What an encoded event takes besides its key and its earlier attributes. */
+    private static final int EVENT_BYTES = 96;
+    /** Enough for the access keys that make a wave, in a few KiB. */
+    private static final int MAX_ACTIVITY_ROWS = 64;
+    private static final int PAGE = 256;
+    private static final HistoryNotes<Replica> REPLICA = new HistoryNotes<>("replica", Replica.class);
+    private static final HistoryNotes<Purge> PURGE = new HistoryNotes<>("purge", Purge.class);
+
+    /** Exists while a secondary keeps a history, which has the events of all changes up to the position. */
+    record Replica(long position, boolean caughtUp) {}
+
+    record Purge(long position, long before) {}
+
+    private ReplicatedHistory() {}
+
+    /** Collects the history of one section at the primary. */
+    static final class Outgoing {
+        private final Database file;
+        private final Header header;
+        private final ProtectionRow protection;
+        private final long keep;
+        private final long from;
+        private final List<SectionHistory.Event> events = new ArrayList<>();
+        private final Deque<HistoryLog.Event> ahead = new ArrayDeque<>();
+        private long cursor = -1;
+        private boolean complete = true;
+
+        Outgoing(Database file, Header header, long from) {
+            this.file = file;
+            this.header = header;
+            this.from = from;
+            this.protection = ProtectionRow.load(file, header);
+            this.keep = header.level.isAtLeast(FormatLevel.V26) ? protection.historyAt(header.time) : 0;
+        }
+
+        /** Adds the events of the next change, and returns the bytes that they take. */
+        int add(Change change) {
+            if (keep == 0) {
+                return 0;
+            }
+            complete &= change.time().toEpochMilli() > protection.since();
+            int bytes = 0;
+            while (hasNext() && ahead.element().change() <= change.position()) {
+                HistoryLog.Event event = ahead.remove();
+                Optional<byte[]> before = Optional.ofNullable(event.before());
+                events.add(new SectionHistory.Event(event.time(), event.key(), event.version(), event.kind().ordinal(),
+                        event.position(), before));
+                bytes += EVENT_BYTES + event.key().length + before.map(value -> value.length).orElse(0);
+            }
+            return bytes;
+        }
+
+        private boolean hasNext() {
+            if (ahead.isEmpty()) {
+                cursor = cursor < 0 ? HistoryLog.lastUpToChange(file, from, protection.since()) : cursor;
+                ahead.addAll(HistoryLog.page(file, cursor, PAGE));
+                cursor = ahead.isEmpty() ? cursor : ahead.getLast().seq();
+            }
+            return !ahead.isEmpty();
+        }
+
+        Optional<SectionHistory> upTo(long to) {
+            if (keep == 0) {
+                return Optional.empty();
+            }
+            List<SectionHistory.Minute> activity = events.isEmpty()
+                    ? List.of()
+                    : HistoryActivity.busiest(file, events.getFirst().time(), events.getLast().time(),
+                            MAX_ACTIVITY_ROWS);
+            return Optional.of(new SectionHistory(keep, complete, to == header.lastChange, HistoryLog.lastTime(file),
+                    List.copyOf(events), activity, HistoryClock.faults(file), HistoryActivity.waves(file),
+                    PURGE.find(file, 0).filter(purge -> purge.position > from && purge.position <= to)
+                            .map(Purge::before)));
+        }
+    }
+
+    /** Lets the change that is recorded next carry a purge to the secondary. */
+    static void notePurge(Transaction tx, long before) {
+        PURGE.put(tx, 0, new Purge(tx.stamp(), before));
+    }
+
+    /**
+     * Takes the history of a section, before its items.
+     *
+     * @param lists whether the section belongs to a full listing, which leaves changes out
+     * @return whether the versions that the section replaces are to be set aside
+     */
+    static boolean take(Transaction tx, Section section, boolean lists) {
+        if (!HistoryNotes.exist(tx)) {
+            return false;
+        }
+        if (section.history().isEmpty()) {
+            if (ProtectionRow.of(tx).exists() && (lists || section.to() != section.from())) {
+                REPLICA.removeFrom(tx, 0);
+                ProtectionRow.of(tx).inheritedUntil(0).store(tx);
+            }
+            return false;
+        }
+        SectionHistory sent = section.history().get();
+        ProtectionRow.of(tx).inherit(sent.keep()).store(tx);
+        HistoryClock.adopt(tx, sent.clockFaults());
+        if (lists || !sent.complete()
+                || REPLICA.find(tx.file(), 0).filter(replica -> replica.position == section.from()).isEmpty()) {
+            ProtectionRow.of(tx).since(Math.max(tx.commitTime(), sent.latest())).store(tx);
+        }
+        long seq = HistoryLog.last(tx.file());
+        for (SectionHistory.Event event : sent.events()) {
+            new HistoryLog.Event(++seq, event.time(), event.key(), event.version(),
+                    HistoryLog.Kind.values()[event.kind()], event.position(), event.before().orElse(null)).store(tx);
+        }
+        HistoryActivity.adopt(tx, sent.activity(), sent.waves());
+        REPLICA.put(tx, 0, new Replica(section.to(), sent.caughtUp()));
+        return true;
+    }
+
+    static void stopWriting(Transaction tx) {
+        if (HistoryNotes.exist(tx) && ProtectionRow.of(tx).historyAt(tx.passed()) > 0) {
+            REPLICA.put(tx, 0, new Replica(tx.header().lastChange, true));
+        } else {
+            ProtectionRow.restartHistory(tx);
+        }
+        ProtectionRow.restartCopies(tx);
+    }
+
+    /** Forgets the events of divergent changes, whose positions will be given again. The history then starts again. */
+    static void goBack(Transaction tx, long position) {
+        if (HistoryNotes.exist(tx) && position < tx.header().lastChange) {
+            HistoryLog.removeAfter(tx, HistoryLog.lastUpToChange(tx.file(), position, 0));
+            REPLICA.removeFrom(tx, 0);
+            PURGE.removeFrom(tx, 0);
+        }
+    }
+
+    /** Continues the history if it has all changes that this site has. The site's own policy takes over in a day. */
+    static void startWriting(Transaction tx) {
+        if (!REPLICA.find(tx.file(), 0).equals(Optional.of(new Replica(tx.header().lastChange, true)))) {
+            ProtectionRow.restartHistory(tx);
+        }
+        if (HistoryNotes.exist(tx) && ProtectionRow.of(tx).exists()) {
+            REPLICA.removeFrom(tx, 0);
+            ProtectionRow.of(tx).inheritedUntil(tx.after(History.SHORTENING)).store(tx);
+        }
+        ProtectionRow.restartCopies(tx);
+    }
+}
