@@ -12,7 +12,7 @@ public enum FormatLevel {
     V24(24),
     /** Fenced state writes, admin keys in the directory, settings at the second site, and inline objects in backups. */
     V25(25),
-    /** Stores nothing that level 25 does not. */
+    /** A history in commit order and at both sites, with notes on waves, wrong clocks and destroyed versions. */
     V26(26);
 
     /** Of data and peers that name no level. */
