@@ -19,15 +19,16 @@ public record LostAnswer(List<Lost> objects, @Nullable String next) {
      * @param target that should have its bytes
      * @param since when that was found
      * @param history whether only the bucket's history keeps this version
+     * @param remedy how to undelete its pack, if the target still keeps that
      */
     @Serdeable
     public record Lost(String bucket, String key, String version, long size, String cause, @Nullable String target,
-            @Nullable Instant since, @Nullable Boolean history) {
+            @Nullable Instant since, @Nullable Boolean history, @Nullable String remedy) {
 
         /** The constructor of format 25. */
         public Lost(String bucket, String key, String version, long size, String cause, @Nullable String target,
                 @Nullable Instant since) {
-            this(bucket, key, version, size, cause, target, since, null);
+            this(bucket, key, version, size, cause, target, since, null, null);
         }
     }
 }

@@ -34,7 +34,13 @@ public record TargetAuditAnswer(String target, String state, @Nullable String pr
      *
      * @param cause missing, altered or archived
      * @param versions objects of users that are in them
+     * @param remedy how to undelete one of them, if the target still keeps it
      */
     @Serdeable
-    public record Trouble(String cause, long objects, long versions, String example) {}
+    public record Trouble(String cause, long objects, long versions, String example, @Nullable String remedy) {
+        /** The constructor of format 25. */
+        public Trouble(String cause, long objects, long versions, String example) {
+            this(cause, objects, versions, example, null);
+        }
+    }
 }

@@ -62,6 +62,7 @@ public class LostController {
     private static Lost answer(LostVersions.Lost lost) {
         return new Lost(lost.bucket().value(), lost.version().key().value(), lost.version().version().value(),
                 lost.version().length(), lost.loss().kind().name().toLowerCase(Locale.ROOT),
-                lost.loss().target().orElse(null), lost.loss().since().orElse(null), lost.history());
+                lost.loss().target().orElse(null), lost.loss().since().orElse(null), lost.history(),
+                lost.remedy().orElse(null));
     }
 }

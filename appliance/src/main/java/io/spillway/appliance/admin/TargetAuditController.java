@@ -67,7 +67,7 @@ public class TargetAuditController {
                 report.count(Figure.BYTES_READ),
                 report.troubles().stream().map(trouble -> new Trouble(
                         trouble.cause().name().toLowerCase(Locale.ROOT), trouble.objects(), trouble.versions(),
-                        trouble.example())).toList());
+                        trouble.example(), trouble.remedy().orElse(null))).toList());
     }
 
     private static String state(AuditReport report) {

@@ -41,7 +41,7 @@ public final class LostCommand extends ClientCommand {
 
     /** One damaged byte is enough for a pack, whose other objects can be read. */
     private static String text(Lost lost) {
-        return "%s/%s (%s): %s%n".formatted(lost.bucket(), PrintableWriter.line(lost.key()),
+        return "%s/%s (%s): %s%s%n".formatted(lost.bucket(), PrintableWriter.line(lost.key()),
                 new DataSize(lost.size()) + (Boolean.TRUE.equals(lost.history()) ? ", in the history" : ""),
                 lost.target() == null || lost.since() == null
                         ? lost.cause().equals("damaged")
@@ -52,6 +52,7 @@ public final class LostCommand extends ClientCommand {
                                         ? "its remote object is damaged and may hold it still"
                                         : lost.cause(),
                                 lost.target(),
-                                TIME.format(lost.since())));
+                                TIME.format(lost.since())),
+                lost.remedy() == null ? "" : "; " + lost.remedy());
     }
 }

@@ -68,6 +68,9 @@ public final class TargetAuditCommand extends ClientCommand {
                 "%s: %,d, with bytes of %,d of your objects; the first is %s".formatted(
                         trouble.cause().toUpperCase(Locale.ROOT), trouble.objects(), trouble.versions(),
                         trouble.example()))));
+        audit.troubles().stream().filter(trouble -> trouble.remedy() != null)
+                .forEach(
+                        trouble -> text.append("At least one is not lost yet: ").append(trouble.remedy()).append('\n'));
         if (!audit.troubles().isEmpty()) {
             text.append("spillway object lost names your objects that are nowhere else\n");
         }

@@ -81,7 +81,8 @@ final class AuditAlarms {
                         + " them, then run: spillway target audit %s";
         };
         return message.formatted(count(trouble.objects(), "remote object") + (trouble.objects() == 1 ? " is" : " are"),
-                trouble.example(), needed, target);
+                trouble.example(), needed, target)
+                + trouble.remedy().map(remedy -> ". At least one is not lost yet: " + remedy).orElse("");
     }
 
     private static Optional<String> counted(AuditReport report, Figure figure, String message) {

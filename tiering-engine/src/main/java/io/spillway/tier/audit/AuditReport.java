@@ -45,10 +45,20 @@ public record AuditReport(String target, boolean over, Optional<Instant> began, 
      *
      * @param versions that need them
      * @param example the key of the first one
+     * @param remedy how to undelete one of them
      */
-    public record Trouble(Cause cause, long objects, long versions, String example) {
+    public record Trouble(Cause cause, long objects, long versions, String example, Optional<String> remedy) {
+        public Trouble(Cause cause, long objects, long versions, String example) {
+            this(cause, objects, versions, example, Optional.empty());
+        }
+
+        Trouble withRemedy(Optional<String> found) {
+            return new Trouble(cause, objects, versions, example, found);
+        }
+
         Trouble plus(Trouble other) {
-            return new Trouble(cause, objects + other.objects, versions + other.versions, example);
+            return new Trouble(cause, objects + other.objects, versions + other.versions, example,
+                    remedy.or(other::remedy));
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
 import io.spillway.tier.target.Target;
@@ -34,6 +35,7 @@ final class AuditState {
     private static final String BEFORE = "before ";
     private static final String DOUBTFUL = "doubtful ";
     private static final String EXAMPLE = "example ";
+    private static final String UNDELETE = "undelete";
 
     /** What each look counts anew. */
     private static final Set<Figure> LISTED = EnumSet.of(Figure.OBJECTS, Figure.BYTES, Figure.UNOWNED,
@@ -211,8 +213,18 @@ final class AuditState {
         return containers;
     }
 
+    /** Keeps the advice for missing packs, so that their alarm has it between audits and after a restart. */
+    synchronized void noteRemedy(List<Trouble> found) {
+        values.remove(UNDELETE);
+        found.forEach(trouble -> trouble.remedy().ifPresent(remedy -> values.put(UNDELETE, remedy)));
+    }
+
     synchronized void troubles(List<Trouble> now) {
-        troubles = now;
+        troubles = now.stream()
+                .map(trouble -> trouble.cause() == Cause.MISSING
+                        ? trouble.withRemedy(Optional.ofNullable(values.get(UNDELETE)))
+                        : trouble)
+                .toList();
     }
 
     /** @param asked whether another audit follows at once */

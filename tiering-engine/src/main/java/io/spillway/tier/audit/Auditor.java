@@ -28,6 +28,7 @@ import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.Trouble;
 import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.target.Target;
+import io.spillway.tier.target.UndeleteLookup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -172,7 +173,7 @@ public final class Auditor {
             Optional<Target> target = ports.targets().find(name).filter(_ -> !told.contains(name) || isPaused(name));
             if (target.isPresent()) {
                 AuditState state = state(target.get());
-                state.troubles(troubles(name, state));
+                state.troubles(troubles(name, state, Optional.empty()));
                 tell(name, state);
             }
         }
@@ -198,7 +199,13 @@ public final class Auditor {
         boolean audits = wanted || (told.contains(target.name()) && isDue(state));
         Set<ContainerRef> doubted = state.doubtful();
         Optional<String> waits = audits ? audit(target, state, stopped) : Optional.empty();
-        state.troubles(troubles(target.name(), state));
+        boolean reached = audits && ports.breaker().admits(target);
+        List<Trouble> troubles = troubles(target.name(), state,
+                reached ? Optional.of(new UndeleteLookup(ports.targets())) : Optional.empty());
+        if (reached) {
+            state.noteRemedy(troubles);
+        }
+        state.troubles(troubles);
         if (audits) {
             if (waits.isEmpty() && !doubted.equals(state.doubtful())) {
                 keep(target, state);
@@ -217,11 +224,12 @@ public final class Auditor {
     }
 
     /** What is wrong now with remote objects that versions need, by cause; what is needed no more is forgotten. */
-    private List<Trouble> troubles(String target, AuditState state) throws ObjectStoreException {
+    private List<Trouble> troubles(String target, AuditState state, Optional<UndeleteLookup> undelete)
+            throws ObjectStoreException {
         Map<Cause, Trouble> troubles = new EnumMap<>(Cause.class);
         for (ContainerRef container : state.doubtful()) {
             try {
-                if (ports.candidates().container(container).isEmpty() || !add(target, container, troubles)) {
+                if (ports.candidates().container(container).isEmpty() || !add(target, container, troubles, undelete)) {
                     state.trust(container);
                 }
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
@@ -232,7 +240,8 @@ public final class Auditor {
         return List.copyOf(troubles.values());
     }
 
-    private boolean add(String target, ContainerRef container, Map<Cause, Trouble> troubles)
+    private boolean add(String target, ContainerRef container, Map<Cause, Trouble> troubles,
+            Optional<UndeleteLookup> undelete)
             throws ObjectStoreException {
         boolean any = false;
         List<Held> page = ports.objects().doubtful(container, 0, ROWS);
@@ -240,7 +249,10 @@ public final class Auditor {
             for (Held held : page) {
                 if (held.versions() > 0 && TargetRecords.members(held.object().target()).contains(target)) {
                     Cause cause = held.proof().doubt().orElseThrow().cause();
-                    troubles.merge(cause, new Trouble(cause, 1, held.versions(), held.object().key()), Trouble::plus);
+                    Optional<String> remedy = undelete.filter(_ -> cause == Cause.MISSING)
+                            .flatMap(lookup -> lookup.find(held.object()));
+                    troubles.merge(cause, new Trouble(cause, 1, held.versions(), held.object().key(), remedy),
+                            Trouble::plus);
                     any = true;
                 }
             }

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.tier.target.UndeleteLookup;
 
 /** Lists the kept versions whose bytes are damaged or gone, wherever they were. */
 public record LostVersions(Readability readability) {
@@ -25,8 +26,13 @@ public record LostVersions(Readability readability) {
     /** The packs of one bucket that a drill asks for. */
     private static final int MAX_PROBED = 1000;
 
-    /** @param history whether only the bucket's history keeps it */
-    public record Lost(ContainerName bucket, Generation version, boolean history, Loss loss) {}
+    /**
+    * A version that cannot be read.
+    *
+    * @param history whether only the bucket's history keeps it
+    * @param remedy how to undelete its pack
+    */
+    public record Lost(ContainerName bucket, Generation version, boolean history, Loss loss, Optional<String> remedy) {}
 
     /** A deleted bucket may have the name of another one. */
     public record Cursor(ContainerName name, ContainerRef bucket, KeptVersions at) {}
@@ -39,6 +45,7 @@ public record LostVersions(Readability readability) {
         KeptVersions.buckets(readability.candidates())
                 .forEach(bucket -> buckets.put(bucket.name().value() + " " + bucket.ref(), bucket));
         List<Lost> lost = new ArrayList<>();
+        var undelete = new UndeleteLookup(readability.packs().targets());
         int steps = 0;
         for (ContainerEntry bucket : buckets.tailMap(from.map(at -> at.name.value() + " " + at.bucket).orElse(""))
                 .values()) {
@@ -48,13 +55,14 @@ public record LostVersions(Readability readability) {
                 if (steps++ == STEPS) {
                     return new Page(lost, Optional.of(new Cursor(bucket.name(), bucket.ref(), at.get())));
                 }
-                at = collect(bucket, at.get(), lost);
+                at = collect(bucket, at.get(), lost, undelete);
             }
         }
         return new Page(lost, Optional.empty());
     }
 
-    private Optional<KeptVersions> collect(ContainerEntry bucket, KeptVersions at, List<Lost> lost)
+    private Optional<KeptVersions> collect(ContainerEntry bucket, KeptVersions at, List<Lost> lost,
+            UndeleteLookup undelete)
             throws ObjectStoreException {
         try {
             if (!readability.mayHaveDamage(bucket.ref())) {
@@ -70,7 +78,11 @@ public record LostVersions(Readability readability) {
                 if (loss != null && loss.isDamage()) {
                     boolean aside = KeptVersions.isSetAside(readability.candidates(), bucket.ref(), version);
                     if (!aside || hasHistory) {
-                        lost.add(new Lost(bucket.name(), version, aside, loss));
+                        Optional<Held> missing = loss.kind() == Loss.Kind.MISSING
+                                ? readability.packs().objects().holding(bucket.ref(), version.version())
+                                : Optional.empty();
+                        lost.add(new Lost(bucket.name(), version, aside, loss,
+                                missing.map(Held::object).flatMap(undelete::find)));
                     }
                 }
             }
@@ -89,8 +101,9 @@ public record LostVersions(Readability readability) {
     /** Names the first object of a bucket that clients could not read. It also asks the targets for some packs. */
     public Optional<String> firstProblem(ContainerEntry bucket) throws ObjectStoreException {
         List<Lost> lost = new ArrayList<>();
+        var undelete = new UndeleteLookup(readability.packs().targets());
         for (var at = Optional.of(KeptVersions.START); at.isPresent() && lost.isEmpty();) {
-            at = collect(bucket, at.get(), lost);
+            at = collect(bucket, at.get(), lost, undelete);
             lost.removeIf(Lost::history);
         }
         if (!lost.isEmpty()) {

@@ -270,7 +270,8 @@ public final class TargetWatch {
                             .formatted(subject.map(found -> found.name() + "/" + found.generation().key())
                                     .map(name -> isShared(missed) ? name + " and the other objects in this pack" : name)
                                     .orElse("an object"), e.getMessage())
-                            + " object if you do not need it. Spillway keeps the pointer");
+                            + " object if you do not need it. Spillway keeps the pointer"
+                            + undeleteAdvice(target.get(), missed.ref().key()));
         } catch (CloudException e) {
             breaker.failed(target.get(), e);
         }
@@ -350,6 +351,15 @@ public final class TargetWatch {
                 }
             }
         };
+    }
+
+    private String undeleteAdvice(Target target, CloudKey key) {
+        try {
+            return target.store().undeleteAdvice(key).map(advice -> ". The pack is not lost yet: " + advice).orElse("");
+        } catch (CloudException e) {
+            breaker.failed(target, e);
+            return "";
+        }
     }
 
     private void damaged(String target, CloudKey key) {

@@ -155,6 +155,21 @@ class HistoryLocksTest extends EngineScenario {
     }
 
     @Test
+    void anInfrequentAccessClassIsRenewedEveryThirtyDays() throws Exception {
+        TestNode.Setup usual = setup();
+        node.close();
+        node = TestNode.open(folder,
+                new TestNode.Setup(usual.target(), usual.clock(), usual.failpoints(), usual.decoration(),
+                        usual.packs(), usual.keys(), "GLACIER_IR", usual.audit(), usual.compression(),
+                        usual.metachunk()));
+        Duration step = Duration.ofDays(30);
+        node.clock().advance(step.minusSeconds(now().getEpochSecond() % step.toSeconds()));
+        round("a");
+
+        assertThat(locks.values()).isNotEmpty().allMatch(now().plus(HISTORY).plus(step)::isBefore);
+    }
+
+    @Test
     void aDeadPackGoesWhenItsLockEndsWithoutAnAlarm() throws Exception {
         round("k");
         node.delete("k");

@@ -7,7 +7,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.spillway.cloud.api.CloudReader.CloudContent;
@@ -123,11 +122,6 @@ public final class MeteredCloudStore extends ForwardingCloudStore {
     @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
         return count(CloudOperation.LIST, () -> super.list(prefix, after, limit));
-    }
-
-    @Override
-    public Optional<String> undeleteAdvice(CloudKey key) throws CloudException {
-        return count(CloudOperation.LIST, () -> super.undeleteAdvice(key));
     }
 
     @Override

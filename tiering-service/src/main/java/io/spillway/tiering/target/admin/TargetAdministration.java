@@ -468,7 +468,8 @@ public final class TargetAdministration {
                 owner = ownership.takeOver(cluster.value());
             }
             List<String> warnings = new ArrayList<>();
-            open.preserveForeignBackups(name, owner).ifPresent(branch -> warnings.add(TargetForks.warning(name, branch)));
+            open.preserveForeignBackups(name, owner)
+                    .ifPresent(branch -> warnings.add(TargetForks.warning(name, branch)));
             Map<String, String> settings = new HashMap<>(record.settings());
             settings.remove(TargetOptions.READ_ONLY);
             TargetRecord ours = new TargetRecord(name, record.kind(), record.fingerprint(), owner.epoch(), settings,
@@ -699,7 +700,7 @@ public final class TargetAdministration {
         Owner owner = TargetOwnership.of(store).owner().orElseThrow(() -> new TierException(
                 "it is no target of a Spillway node yet; add it at the primary site first, or leave out --read-only"));
         if (owner.cluster().equals(cluster.value())
- && known.filter(record -> TargetRequest.isReadOnly(record.settings())).isEmpty()) {
+                && known.filter(record -> TargetRequest.isReadOnly(record.settings())).isEmpty()) {
             throw new TierException("it belongs to this site; leave out --read-only");
         }
         return owner;
