@@ -69,6 +69,7 @@ import io.spillway.cluster.upkeep.Balancer;
 import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.cluster.upkeep.LocalCollector;
 import io.spillway.cluster.upkeep.Marks;
+import io.spillway.cluster.upkeep.NodeGeneration;
 import io.spillway.cluster.upkeep.OrphanSweep;
 import io.spillway.cluster.upkeep.OtherNodes;
 import io.spillway.cluster.upkeep.Repair;
@@ -80,6 +81,8 @@ import org.slf4j.LoggerFactory;
 
 /** One node, open: its volumes, its directory, the object store over both, and the chores that keep them. */
 public final class ClusterNode implements AutoCloseable {
+    /** A revert by less than this is left to the scrub. */
+    private static final Duration GENERATION_EVERY = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
     /** A task stops at its next file, which may take this long on a slow disk. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -119,6 +122,7 @@ public final class ClusterNode implements AutoCloseable {
     private final Salvages salvages;
 
     private final Verification verification;
+    private final NodeGeneration generation;
     private final ArrivingChunks arriving;
     private final RestoreLosses restoreLosses;
     private final VolumeSweeper sweeper;
@@ -218,7 +222,9 @@ public final class ClusterNode implements AutoCloseable {
         NodeId self = configuration.identity().node();
         repair = new Repair(directory, conscience, storage.policies(), self, around.clock(), around.random());
 
-        verification = new Verification(directory, conscience, repair, self, services.verifyEvery(), around.clock());
+        generation = new NodeGeneration(directory, conscience, self,
+ configuration.directory().resolveSibling("directory.generation"), around.clock());
+ verification = new Verification(directory, conscience, repair, generation, self, services.verifyEvery(), around.clock());
         var encryption = new ObjectEncryption(directory, around.encryption());
         Authoriser quotas = new QuotaCheck(clients, directory, collector::stillRead);
         store = new ClusterObjectStore(local, quotas, notes, encryption);
@@ -314,6 +320,11 @@ public final class ClusterNode implements AutoCloseable {
                 onLeader("index chunks", INDEX_EVERY, repair::indexBuckets),
                 onGroupLeaders("collect garbage", COLLECT_EVERY, collector::run),
                 PeriodicTask.diskBound("replace damaged copies", DOUBTS_EVERY, verification::lookAtDoubts),
+                PeriodicTask.diskBound("detect a revert", GENERATION_EVERY, () -> {
+                    if (directory.groups().hasPeers() && generation.advance()) {
+                        upkeep.wake(Verification.NAME);
+                    }
+                }),
                 onLeader("forget old damage", FORGET_EVERY, verification::forgetOldDamage),
                 onLeader("drive containers on", DRIVE_ON_EVERY, directory::driveOn),
                 PeriodicTask.diskBound("keep room for deletes", KEEP_ROOM_EVERY, directory::keepRoom),

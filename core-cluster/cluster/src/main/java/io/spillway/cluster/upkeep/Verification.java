@@ -54,6 +54,7 @@ public final class Verification {
     private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
     /** Under this prefix, the directory keeps what is damaged for good. */
     private static final String SETTINGS = "damaged/";
+    private static final String REGULAR = "regular";
     /** More are not told one by one. */
     private static final int MOST_TOLD = 100;
     /** So slow that nobody notices. */
@@ -62,6 +63,7 @@ public final class Verification {
     private final ChunkDirectory directory;
     private final Conscience conscience;
     private final Repair repair;
+    private final NodeGeneration generation;
     private final Duration every;
     private final InstantSource clock;
     final Job job;
@@ -70,11 +72,12 @@ public final class Verification {
     private volatile Refetch refetch = (_, _, _) -> {};
 
     /** @param every within this time, each file is read once */
-    public Verification(ChunkDirectory directory, Conscience conscience, Repair repair, NodeId self, Duration every,
+    public Verification(ChunkDirectory directory, Conscience conscience, Repair repair, NodeGeneration generation, NodeId self, Duration every,
             InstantSource clock) {
         this.directory = directory;
         this.conscience = conscience;
         this.repair = repair;
+ this.generation = generation;
         this.every = every;
         this.clock = clock;
         this.job = new Job(NAME, directory, self, clock);
@@ -87,16 +90,40 @@ public final class Verification {
 
     /** Goes on with a run, or begins one in time. */
     public synchronized void runIfDue() throws InterruptedException {
+        Optional<String> revert = generation.uncheckedRevert();
+        if (revert.isPresent()) {
+            rebuildAfterRevert(revert);
+            return;
+        }
         Job.Progress last = job.state();
         // The rest of the time is for what is slower than thought.
         Duration between = every.multipliedBy(4).dividedBy(5);
-        if (last.ended().isPresent() && clock.instant().isBefore(last.begun().plus(between))) {
+        if (last.ended().isPresent() && last.reason().equals(REGULAR) && clock.instant().isBefore(last.begun().plus(between))) {
             return;
         }
         long bytes = directory.usages().stream().map(BucketUsage::usage).mapToLong(usage -> usage.bytes()).sum();
         job.limitByDefault(Math.max(LEAST_PACE, 2 * bytes / Math.max(1, between.toSeconds())));
-        try (Scrub scrub = new Scrub()) {
-            boolean _ = job.run("regular", scrub);
+        try (Scrub scrub = new Scrub(Optional.empty())) {
+            boolean _ = job.run(REGULAR, scrub);
+        }
+    }
+
+    /** Opens each chunk file without reading it, and rebuilds the missing ones at full speed. */
+    private void rebuildAfterRevert(Optional<String> revert) throws InterruptedException {
+        job.limitByDefault(0);
+        try (Scrub scrub = new Scrub(revert)) {
+            if (job.run("reverted at " + revert.orElseThrow(), scrub) && scrub.goesOn()
+                    && job.state().count(Repair.WAITING) + job.state().count(Job.UNREAD) == 0) {
+                generation.markChecked();
+            }
+        }
+    }
+
+    private boolean opens(ChunkReplica file, Copies copies) {
+        try (ChunkReader _ = conscience.volumeOf(file).openOnce(file.chunk(), RepairGoal.digest(copies).of(file))) {
+            return true;
+        } catch (ChunkException _) {
+            return false;
         }
     }
 
@@ -110,17 +137,31 @@ public final class Verification {
                 .collect(Collectors.toMap(ChunkVolume::id,
                         _ -> Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("scrub").factory())));
         private final Semaphore slots = new Semaphore(QUEUED * disks.size());
+        /** The revert after which this pass looks only for missing files; empty for a regular scrub. */
+        private final Optional<String> revert;
+
+        Scrub(Optional<String> revert) {
+            this.revert = revert;
+        }
+
+        @Override
+        public boolean goesOn() {
+            return generation.uncheckedRevert().equals(revert);
+        }
 
         @Override
         public List<Copies> page(ContainerRef container, String owner, int index) throws ObjectStoreException {
-            return directory.reverse().on(disks.keySet(), container, owner, index, Job.PAGE);
+            if (revert.isPresent() && owner.isEmpty()) {
+ directory.awaitCurrent(container);
+}
+ return directory.reverse().on(disks.keySet(), container, owner, index, Job.PAGE);
         }
 
         @Override
         public void visit(ContainerRef container, Copies copies) throws InterruptedException {
             for (ChunkReplica file : copies.replicas()) {
                 ExecutorService disk = disks.get(file.volume());
-                if (disk != null) {
+                if (disk != null && (revert.isEmpty() || !opens(file, copies))) {
                     long bytes = RepairGoal.digest(copies).of(file).length();
                     job.count(EXAMINED, 1);
                     job.count(BYTES, bytes);

@@ -126,6 +126,8 @@ public enum StateKind {
     UPKEEP("volume marks, repair progress, lost objects and revoked certificates",
             settings(APPLIANCE, ANY_NODE, "service/", "job/", "damaged/", "sweep/", "losses/", "certificates/"),
             Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
+    NODE_GENERATIONS("generation counts of nodes", settings(APPLIANCE, ANY_NODE, "generation/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
+    REVERTED_NODES("marks of reverted nodes", settings(APPLIANCE, ANY_NODE, "reverted/"), Secrecy.PLAIN, Restore.RESET, Site.LOCAL),
     TOPOLOGY("group map and missing mounts",
             settings(APPLIANCE, ANY_NODE, "groups/", "lacks-folders/"),
             Secrecy.PLAIN, Restore.RESET, Site.LOCAL),

@@ -101,6 +101,11 @@ public final class Groups {
         return root.leads() && root.map().groups().stream().allMatch(group -> router.leads(group.id()));
     }
 
+    /** Returns whether the cluster has more than one node. */
+    public boolean hasPeers() {
+        return !root.isAlone() && nodes().size() > 1;
+    }
+
     /** The nodes that answer calls for background work. */
     public List<NodeId> workers() {
         return root.map().nodes().stream().map(node -> GroupMember.nodeOf(node.name())).toList();

@@ -1,0 +1,107 @@
+package io.spillway.cluster.upkeep;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.view.ClusterView.DamageReport;
+import io.spillway.cluster.conscience.Conscience;
+import io.spillway.cluster.directory.SharedState;
+import io.spillway.cluster.directory.engine.ChunkDirectory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that one member of a cluster was reverted to a snapshot. Raft brings its metadata up to date, but its
+ * volumes silently lack the chunks written since. The node counts up in a file first and in the directory second, so
+ * the directory's count is higher only after a revert.
+ */
+public final class NodeGeneration {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeGeneration.class);
+
+    private final ChunkDirectory directory;
+    private final Conscience conscience;
+    private final Path file;
+    private final String countRow;
+    private final String revertRow;
+    private final InstantSource clock;
+    /** The free space of this node's volumes at the last count. While it stays the same, no chunk has arrived. */
+    private long freeBytes = -1;
+
+    public NodeGeneration(ChunkDirectory directory, Conscience conscience, NodeId self, Path file, InstantSource clock) {
+        this.directory = directory;
+        this.conscience = conscience;
+        this.file = file;
+        this.countRow = StateKind.NODE_GENERATIONS.prefix() + self;
+        this.revertRow = StateKind.REVERTED_NODES.prefix() + self;
+        this.clock = clock;
+    }
+
+    /** Compares the two counts and raises them. Returns whether this node's chunks have to be checked. */
+    public boolean advance() throws IOException {
+        if (!directory.levels().current().isAtLeast(FormatLevel.V26)) {
+            return false;
+        }
+        long own = readFile();
+        long free = conscience.own().stream().mapToLong(volume -> volume.status().freeBytes()).sum();
+        try {
+            if (free != freeBytes || sharedCount() > own) {
+                directory.awaitCurrent();
+                long shared = sharedCount();
+                // A node that replaces a lost one has no file.
+                if (shared > own && Files.exists(file)) {
+                    LOG.warn("This node was reverted to an earlier state. The job verify rebuilds the chunks that it lacks");
+                    directory.texts().keep(revertRow, clock.instant().toString());
+                }
+                String next = Long.toString(Math.max(own, shared) + 1);
+                FileTrees.replace(file, next.getBytes(StandardCharsets.US_ASCII));
+                directory.texts().keep(countRow, next);
+                freeBytes = free;
+            }
+        } catch (ObjectStoreException e) {
+            LOG.debug("The node's generation is compared again when the cluster has a quorum", e);
+        }
+        return uncheckedRevert().isPresent();
+    }
+
+    /** A damaged file counts as 0, which costs one check of the chunks. */
+    private long readFile() throws IOException {
+        String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+        return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
+    }
+
+    private long sharedCount() {
+        return directory.texts().find(countRow).map(Long::parseLong).orElse(0L);
+    }
+
+    /** Returns the time at which a revert was noticed, until {@link #markChecked}. */
+    Optional<String> uncheckedRevert() {
+        return directory.texts().find(revertRow);
+    }
+
+    void markChecked() {
+        try {
+            directory.texts().forget(revertRow);
+        } catch (ObjectStoreException e) {
+            LOG.debug("The chunks of this reverted node are checked once more", e);
+        }
+    }
+
+    /** Reports a reverted node until all of its chunks have been checked. */
+    public static Optional<DamageReport> report(SharedState directory, NodeId node) {
+        return directory.texts().find(StateKind.REVERTED_NODES.prefix() + node)
+                .map(since -> new DamageReport("reverted node " + node, "It was reverted to an earlier state, and lacks"
+                        + " the chunks written since. They are rebuilt from other nodes; spillway job show verify has"
+                        + " the progress, and spillway object lost names objects without another copy",
+                        Instant.parse(since), 1));
+    }
+}
