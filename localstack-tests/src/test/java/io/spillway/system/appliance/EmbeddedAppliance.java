@@ -27,6 +27,10 @@ public final class EmbeddedAppliance implements RunningAppliance {
     }
 
     public static EmbeddedAppliance start(Launch launch) throws IOException {
+        return start(launch, Clock.systemUTC());
+    }
+
+    public static EmbeddedAppliance start(Launch launch, Clock clock) throws IOException {
         if (launch.needsProcess()) {
             throw new IllegalArgumentException("only a process can have its own JVM options, starter or build");
         }
@@ -37,7 +41,7 @@ public final class EmbeddedAppliance implements RunningAppliance {
             for (String setting : launch.settings()) {
                 configuration.set(setting);
             }
-            return new EmbeddedAppliance(Appliance.start(configuration.build(), "test", Map.of(), Clock.systemUTC(),
+            return new EmbeddedAppliance(Appliance.start(configuration.build(), "test", Map.of(), clock,
                     Optional.of(launch.invitation()).filter(token -> !token.isEmpty())));
         } catch (ConfigurationException | StartException | DataDirectoryException | CredentialsException e) {
             throw new IOException("the appliance did not start: " + e.getMessage(), e);

@@ -44,6 +44,7 @@ public final class ModelledService implements AutoCloseable {
     private volatile Optional<String> region = Optional.empty();
     private volatile boolean damagesUploads;
     private volatile boolean refusesAll;
+    private volatile boolean full;
 
     public ModelledService(ServiceModel model) throws IOException {
         this(model, Optional.empty());
@@ -81,6 +82,12 @@ public final class ModelledService implements AutoCloseable {
     /** From now on every request for an object is refused, with the key's id in the message, as Garage does. */
     void refuseAll() {
         refusesAll = true;
+    }
+
+    /** Refuses uploads as MinIO does on full disks, until the result is closed. */
+    public AutoCloseable fill() {
+        full = true;
+        return () -> full = false;
     }
 
     /** The ids of the keys that requests were signed with. */
@@ -129,6 +136,9 @@ public final class ModelledService implements AutoCloseable {
     private synchronized Answer answer(String method, String bucketName, Request request) {
         try {
             admit(bucketName, request);
+ if (full && method.equals("PUT")) {
+ throw new Refusal(507, "XMinioStorageFull");
+}
             Answer answer = request.key().isEmpty() ? onBucket(method, request) : onObject(method, request);
             if (damagesUploads && method.equals("PUT") && !request.query().containsKey("uploadId")) {
                 bucket.damage(request.key());

@@ -20,9 +20,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import com.backblaze.b2.client.structures.B2FileVersion;
 import com.sun.net.httpserver.HttpServer;
 import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.azure.Azurite;
+import io.spillway.system.b2.B2Fault;
+import io.spillway.system.b2.B2Simulator;
+import io.spillway.system.cloud.B2Buckets;
 import io.spillway.system.release.Release;
 import io.spillway.system.services.ModelledService;
 import io.spillway.system.services.ServiceModel;
@@ -45,18 +49,26 @@ final class Deployment {
     /** How to deploy each function again. */
     final List<Action.Body> functions = new ArrayList<>();
     int largeObjects;
+    int rottenObjects;
     Site primary;
     Optional<Pairing> pairing = Optional.empty();
     /** The path to the S3 target. */
     Optional<Relay> cloud = Optional.empty();
+    /** Makes the first target full until the result is closed, if its service can be. */
+    Optional<Callable<AutoCloseable>> fillTarget = Optional.empty();
     /** For the choices within the current step. */
     Random random;
     private final Consumer<String> log;
     private final List<AutoCloseable> resources = new ArrayList<>();
     private int names;
+    private boolean knowsProtection;
 
     /** @param options as for {@code target add} and {@code restore} */
-    record Target(String namespace, String name, List<Object> options, Callable<List<String>> listing) {}
+    record Target(String namespace, String name, List<Object> options, Callable<List<String>> listing) {
+        Optional<Path> folder() {
+            return options.contains("--path") ? Optional.of((Path) options.getLast()) : Optional.empty();
+        }
+    }
 
     record Pairing(Site secondary, Relay link) {}
 
@@ -73,6 +85,7 @@ final class Deployment {
     void setUp() throws Exception {
         primary = newSite(has(Feature.PREVIOUS_RELEASE) ? List.of(Release.values()).getLast().lib() : build);
         primary.growTo(plan.nodes());
+ knowsProtection = hasLevel25();
         tenants.addAll(List.of(new Tenant(Site.DEFAULT, "media"), new Tenant(Site.DEFAULT, "partner")));
         if (has(Feature.SHREDDING)) {
             tenants.add(new Tenant(Site.DEFAULT, Tenant.LEAVER));
@@ -101,7 +114,7 @@ final class Deployment {
         secure();
     }
 
-    private Target firstTarget(String name) throws IOException {
+    private Target firstTarget(String name) throws Exception {
         if (has(Feature.S3_TARGET) || has(Feature.WIDE_AREA)) {
             return s3Target(name);
         }
@@ -111,7 +124,22 @@ final class Deployment {
             return new Target(Site.DEFAULT, name,
                     List.copyOf(azurite.place("site/", folder.resolve("target-credentials"))), () -> azurite.names(""));
         }
-        return folderTarget(Site.DEFAULT, name);
+        return has(Feature.B2_TARGET) ? b2Target(name) : folderTarget(Site.DEFAULT, name);
+    }
+
+    private Target b2Target(String name) throws Exception {
+        B2Simulator simulator = own(B2Simulator.start(5_000_000));
+        B2Buckets buckets = own(B2Buckets.on(simulator));
+        String bucket = buckets.make();
+        fillTarget = Optional.of(() -> {
+            simulator.addFault(B2Fault.on("b2_upload_file").everyTime().answers(403, "storage_cap_exceeded"));
+            return simulator::clearFaults;
+        });
+        Path credentials = Files.writeString(folder.resolve("target-credentials"),
+                buckets.keyFile(bucket, "site/", B2Buckets.NEEDED));
+        return new Target(Site.DEFAULT, name, List.of("--type", "b2", "--bucket", bucket, "--prefix", "site/",
+                "--endpoint", simulator.url(), "--credentials", credentials),
+                () -> buckets.versions(bucket).stream().map(B2FileVersion::getFileName).toList());
     }
 
     private Target folderTarget(String namespace, String name) {
@@ -127,7 +155,8 @@ final class Deployment {
 
     private Target s3Target(String name) throws IOException {
         ModelledService service = own(new ModelledService(ServiceModel.R2));
-        cloud = Optional.of(own(new Relay(service::endpoint, latency())));
+        fillTarget = Optional.of(service::fill);
+ cloud = Optional.of(own(new Relay(service::endpoint, latency())));
         Path credentials = Files.writeString(folder.resolve("target-credentials"),
                 "[default]\naws_access_key_id = thrasher\naws_secret_access_key = secret\n");
         return new Target(Site.DEFAULT, name, List.of("--type", "s3", "--bucket", ModelledService.BUCKET, "--region",
@@ -149,7 +178,7 @@ final class Deployment {
         return own(new Site(folder.resolve(newName("site")), lib, List.of("metachunk.size=1MiB",
                 "tier.release-grace=1s", "tier.garbage-grace=2s", "tier.interval=500ms", "tier.beside-clients=100MiB",
                 "storage-policies.drawn=" + (has(Feature.REDUNDANCY) ? redundant : "copies(1)"),
-                "storage-policy.default=drawn")));
+                "storage-policy.default=drawn"), has(Feature.HIDDEN_FAULTS)));
     }
 
     private void createNamespaces(Site site) throws Exception {
@@ -187,7 +216,12 @@ final class Deployment {
 
     /** Whether the tenants' policies protect their buckets. The build that thrasher.build names may predate that. */
     boolean protects() {
-        return has(Feature.PROTECTION) && build.equals(PackagedAppliance.lib());
+        return (has(Feature.PROTECTION) || has(Feature.HIDDEN_FAULTS)) && knowsProtection;
+    }
+
+    /** Returns whether this run may cause faults behind the product's back, and check what it then claims. */
+    boolean hidesFaults() {
+        return has(Feature.HIDDEN_FAULTS) && protects() && isUpgraded();
     }
 
     private void applyPolicy(Site site, Tenant tenant, String name, String buckets, String action, String more)

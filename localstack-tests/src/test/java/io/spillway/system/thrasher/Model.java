@@ -103,7 +103,7 @@ final class Model {
     }
 
     /** The names of the facts that the site lists as lost, or as late after a failover. */
-    private static List<String> reportedLost(Site site, ModelBucket bucket) throws Exception {
+    static List<String> reportedLost(Site site, ModelBucket bucket) throws Exception {
         return unreadable(site, bucket).stream().flatMap(object -> {
             String name = bucket + "/" + object.get("key").asText();
             return Stream.of(name, name + "?versionId=" + object.get("version").asText());
@@ -113,7 +113,8 @@ final class Model {
     private static List<JsonNode> unreadable(Site site, ModelBucket bucket) throws Exception {
         return Stream.concat(
                 site.json(Site.DEFAULT, "lost").valueStream()
-                        .filter(lost -> lost.get("bucket").asText().equals(bucket.toString())),
+                        .filter(lost -> lost.get("bucket").asText().equals(bucket.toString())
+ && !lost.path("history").asBoolean()),
                 site.json(bucket.tenant.namespace, "site status --late").path("buckets").valueStream()
                         .filter(entry -> entry.get("name").asText().equals(bucket.toString()))
                         .flatMap(entry -> entry.path("lateObjects").valueStream()))

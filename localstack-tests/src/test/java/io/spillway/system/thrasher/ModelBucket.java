@@ -1,5 +1,6 @@
 package io.spillway.system.thrasher;
 
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -54,7 +55,18 @@ final class ModelBucket {
     }
 
     private String read(Site site, String rest, Summary summary) throws Exception {
-        Client.Response response = tenant.client.send(site.s3(), "GET", "/" + name + rest, new byte[0],
+        return read(tenant.client, site.s3(), rest, summary);
+    }
+
+    /** Returns the value of an object's fact as any appliance serves it. */
+    String readObject(Client client, URI s3, String key) throws Exception {
+        return read(client, s3, "/" + key, got -> String.join(" ", Client.digest("MD5", got.body()), got.header("ETag"),
+                got.header(CHECKSUM), got.header(NOTE), got.header(ENCRYPTION), got.header(LOCK),
+                got.header("x-amz-tagging-count")));
+    }
+
+    private String read(Client client, URI s3, String rest, Summary summary) throws Exception {
+        Client.Response response = client.send(s3, "GET", "/" + name + rest, new byte[0],
                 Map.of("x-amz-checksum-mode", "ENABLED"));
         return switch (response.status()) {
             case 200 -> summary.of(response);
@@ -97,10 +109,7 @@ final class ModelBucket {
 
     private Fact object(String key) {
         return objects.computeIfAbsent(key, _ -> new Fact(this + "/" + key, tenant,
-                site -> read(site, "/" + key,
-                        got -> String.join(" ", Client.digest("MD5", got.body()), got.header("ETag"),
-                                got.header(CHECKSUM), got.header(NOTE), got.header(ENCRYPTION), got.header(LOCK),
-                                got.header("x-amz-tagging-count")))));
+                site -> readObject(tenant.client, site.s3(), key)));
     }
 
     enum Upload {

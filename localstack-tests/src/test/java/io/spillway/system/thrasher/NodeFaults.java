@@ -122,7 +122,7 @@ final class NodeFaults {
     }
 
     /** Redundancy has to cover the first loss. A second one may come before repair has finished. */
-    private static void afterLoss(Deployment on) throws Exception {
+    static void afterLoss(Deployment on) throws Exception {
         boolean covered = on.has(Feature.REDUNDANCY) && on.primary.pristine;
         on.primary.pristine = false;
         on.check(fact -> !covered && !fact.tiered);

@@ -39,6 +39,8 @@ record Plan(long seed, int steps, Set<String> without) {
         UNREPLICATED_BUCKETS(50),
         CONFIGURED_SECONDARY(25),
         PROTECTION(35),
+        HIDDEN_FAULTS(60),
+        B2_TARGET(30),
         PREVIOUS_RELEASE(15);
         // spotless:on
 

@@ -1,6 +1,7 @@
 package io.spillway.system.thrasher;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -108,6 +109,13 @@ final class Restores {
     static void rehearse(Deployment on) throws Exception {
         run(on, "restore --rehearse", List.of("--data", Files.createTempDirectory(on.folder, "rehearsal-")),
                 Survivors.MASTER_KEY);
+    }
+
+    /** Makes a read-only restore, and returns its data directory. */
+    static Path readOnly(Deployment on) throws Exception {
+        Path data = Files.createTempDirectory(on.folder, "view-");
+        run(on, "restore --read-only", List.of("--data", data), Survivors.MASTER_KEY);
+        return data;
     }
 
     private static void restore(Deployment on, Survivors survivors) throws Exception {

@@ -5,8 +5,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +24,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.PackagedAppliance;
 import io.spillway.system.cluster.Nodes;
 import io.spillway.system.command.CommandProcess;
@@ -43,23 +47,42 @@ final class Site implements AutoCloseable {
     private final Path folder;
     private final List<String> settings;
     private final AtomicInteger turn = new AtomicInteger();
+    private final boolean servesSwift;
     private int machines;
 
     final class Node {
         final Path data = folder.resolve("node-" + machines++);
         /** Not at 127.0.0.1, where an outgoing connection could take the port while the node is down. */
         final String address = "127.0.0.52:" + Nodes.freePorts();
+        final String swift = "127.0.0.52:" + Nodes.freePorts();
         final List<Path> volumes = new ArrayList<>();
         volatile ApplianceProcess process;
         volatile boolean serving;
-        private boolean started;
+        private volatile URI s3;
+ private boolean started;
 
         private Node(int disks) throws IOException {
             IntStream.range(0, disks).forEach(disk -> volumes.add(data.resolve("volume-" + disk)));
         }
 
         private Launch launch() {
-            return Launch.on(data).of(lib).withJvmOptions(JVM).with(settings.toArray(String[]::new)).with(
+            return plainLaunch().of(lib).withJvmOptions(JVM);
+        }
+
+        /** Runs some steps while this node is replaced by one in the tests' JVM whose clock is wrong. */
+        void withClockOffset(Duration offset, Callable<?> steps) throws Exception {
+            stop();
+            try (var node = EmbeddedAppliance.start(plainLaunch(), Clock.offset(Clock.systemUTC(), offset))) {
+                s3 = node.s3();
+                serving = true;
+                steps.call();
+            }
+            start();
+        }
+
+        private Launch plainLaunch() {
+            Launch plain = Launch.on(data).with(settings.toArray(String[]::new));
+            return (servesSwift ? plain.with("swift.address=" + swift) : plain).with(
                     "cluster.address=" + address,
                     "volumes=" + volumes.stream().map(Path::toString).collect(Collectors.joining(",")));
         }
@@ -77,7 +100,8 @@ final class Site implements AutoCloseable {
 
         void join(String invitation) throws Exception {
             process = ApplianceProcess.start(launch().joining(invitation));
-            started = true;
+            s3 = process.s3();
+ started = true;
             serving = true;
         }
 
@@ -103,7 +127,8 @@ final class Site implements AutoCloseable {
         }
     }
 
-    Site(Path folder, Path lib, List<String> settings) throws IOException {
+    Site(Path folder, Path lib, List<String> settings, boolean servesSwift) throws IOException {
+ this.servesSwift = servesSwift;
         this.folder = Files.createDirectories(folder);
         this.lib = lib;
         this.settings = settings;
@@ -153,7 +178,7 @@ final class Site implements AutoCloseable {
     }
 
     URI s3() throws Unavailable {
-        return next().process.s3();
+        return next().s3;
     }
 
     CommandProcess attempt(String namespace, String words, Object... more) throws Unavailable {

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** Runs the steps of one seed, and checks the invariants after each. */
 final class Thrasher {
     static final List<Action> ACTIONS = Stream.of(ClientActions.ALL, SettingActions.ALL, OperatorActions.ALL,
-            NodeFaults.ALL, LineFaults.ALL, SiteActions.ALL, Restores.ALL, ProtectionActions.ALL, PolicyActions.ALL)
+            NodeFaults.ALL, LineFaults.ALL, SiteActions.ALL, Restores.ALL, ProtectionActions.ALL, PolicyActions.ALL,
+ DataFaults.ALL, MachineFaults.ALL, SwiftActions.ALL)
             .flatMap(List::stream)
             .toList();
 

@@ -39,7 +39,8 @@ class ThrasherIT {
     }
 
     static Stream<Plan> plans() {
-        Set<String> without = Set.copyOf(listed("thrasher.without", ""));
+        boolean fixed = System.getProperty("thrasher.seeds") == null && System.getProperty("thrasher.minutes") == null;
+        Set<String> without = Set.copyOf(listed("thrasher.without", fixed ? "hidden-faults,b2-target" : ""));
         assertThat(without).as("thrasher.without").isSubsetOf(Stream.concat(Thrasher.ACTIONS.stream().map(Action::name),
                 Stream.of(Feature.values()).map(Feature::toString)).toList());
         int minutes = Integer.getInteger("thrasher.minutes", 0);
@@ -50,14 +51,13 @@ class ThrasherIT {
                         seed -> seed + 1);
         Stream<Plan> plans = seeds
                 .map(seed -> new Plan(seed, Integer.getInteger("thrasher.steps", minutes == 0 ? 8 : 16), without));
-        return minutes == 0 && System.getProperty("thrasher.seeds") == null
-                ? Stream.concat(plans, Stream.of(new Plan(WIDE_AREA_SEED, 1, without), protectionPlan()))
+        return fixed
+ ? Stream.concat(plans, Stream.of(new Plan(WIDE_AREA_SEED, 1, without), protectionPlan(without)))
                 : plans;
     }
 
-    private static Plan protectionPlan() {
-        return new Plan(PROTECTION_SEED, PROTECTION_STEPS.size(), Thrasher.ACTIONS.stream().map(Action::name)
-                .filter(name -> !PROTECTION_STEPS.contains(name) && !name.equals("write")).collect(Collectors.toSet()));
+    private static Plan protectionPlan(Set<String> without) { return new Plan(PROTECTION_SEED, PROTECTION_STEPS.size(), Stream.concat(without.stream(), Thrasher.ACTIONS.stream().map(Action::name)
+                .filter(name -> !PROTECTION_STEPS.contains(name) && !name.equals("write"))).collect(Collectors.toSet()));
     }
 
     private static Path build() throws Exception {
