@@ -16,8 +16,11 @@ import io.spillway.policy.price.Tariff;
 
 /** Says what a policy's {@code protect} costs, and what no estimate can know of it. */
 final class ProtectionCost {
-    /** A round uploads a pack and a backup, and lists the backups twice. S3 bills a listing as it does an upload. */
-    static final int UPLOADS_AND_LISTINGS = 4;
+    /**
+     * A round uploads a pack, a backup and a head of the timeline, and lists the backups and the timeline twice each.
+     * S3 bills a listing as it does an upload.
+     */
+    static final int UPLOADS_AND_LISTINGS = 7;
     /** It reads the owner's marker before each upload and before it prunes, and verifies the backup. */
     static final int READS = 4;
     private static final Duration MONTH = Duration.ofDays(30);

@@ -23,7 +23,7 @@ record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs p
 
     /** A protecting target is checked hourly: its owner, and listings of open uploads, backups, settings and keys. */
     void startBackupChecks(int backups) {
-        Traffic daily = Traffic.asking(4 + Math.floorDiv(backups, PAGE), 1).times((double) DAY.toHours());
+        Traffic daily = Traffic.asking((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups, PAGE), 1).times((double) DAY.toHours());
         log.add(target.name(), Purpose.AUDITS, agenda.now(), daily);
         agenda.every(DAY, _ -> log.add(target.name(), Purpose.AUDITS, agenda.now(), daily));
     }
@@ -34,6 +34,13 @@ record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs p
         log.add(target.name(), Purpose.AUDITS, agenda.now(),
                 Traffic.asking(2 + pages, 1 + Traffic.INSPECTION).times(listings)
                         .plus(Traffic.asking(0, (double) DAY.toSeconds() / settings.watchEvery().toSeconds())));
+        settings.heartbeat().ifPresent(heartbeat -> {
+            // Each health check and each listing also lists the timeline, and a heartbeat is an upload and a listing.
+            log.add(target.name(), Purpose.AUDITS, agenda.now(),
+                    Traffic.asking(listings + DAY.dividedBy(settings.watchEvery()), 0));
+            log.add(target.name(), Purpose.BACKUPS, agenda.now(),
+                    Traffic.uploading(1, 0, 0).plus(Traffic.asking(1, 0)).times(DAY.dividedBy(heartbeat)));
+        });
     }
 
     private double pages() {

@@ -43,6 +43,8 @@ final class Backups {
     /** The target to which each change is backed up at once. */
     private final Optional<String> protecting;
     private final boolean holds;
+    /** What a backup adds by checking and advancing the target's timeline. */
+    private final Traffic timeline;
     private final Set<String> owed = new HashSet<>();
 
     /** A bucket's metadata file. */
@@ -71,7 +73,9 @@ final class Backups {
 
     private record Copy(Instant made, double bytes) {}
 
-    Backups(Agenda agenda, TrafficLog log, Map<String, Bucket> buckets, Policy policy) {
+    Backups(Agenda agenda, TrafficLog log, Map<String, Bucket> buckets, Policy policy, Conditions conditions) {
+ this.timeline = conditions.upkeep().flatMap(Conditions.Upkeep::heartbeat)
+ .map(_ -> Traffic.uploading(1, 0, 0).plus(Traffic.asking(2, 0))).orElse(Traffic.NONE);
         this.protecting = policy.protect().target();
         this.holds = policy.rules().stream().anyMatch(Rule::isHold);
         this.agenda = agenda;
@@ -182,7 +186,7 @@ final class Backups {
         } else {
             log.add(target, Purpose.BACKUPS, agenda.now(), Traffic
                     .uploading(1, 0, Math.min(bucket.bytes, (bucket.changes - folder.changes) * ROW))
-                    .plus(Traffic.asking(2, 2)));
+                    .plus(Traffic.asking(2, 2)).plus(timeline));
         }
         folder.made = agenda.now();
         folder.changes = bucket.changes;
@@ -199,7 +203,7 @@ final class Backups {
         folder.copies.add(new Copy(now, bytes));
         log.store(target, Purpose.BACKUPS, now, bytes);
         log.add(target, Purpose.BACKUPS, now,
-                Traffic.uploading(1, 0, bytes).plus(Traffic.asking(listings, prune(folder, target, kept) ? 3 : 2))
+                Traffic.uploading(1, 0, bytes).plus(Traffic.asking(listings, prune(folder, target, kept) ? 3 : 2)).plus(timeline)
                         .times(times));
     }
 

@@ -89,7 +89,7 @@ public final class Replay {
         this.cohorts = new ArrayList<>(all.all());
         this.agenda = new Agenda(ticks.at(0), ticks.end());
         this.log = new TrafficLog(ticks.at(0), ticks.end());
-        this.backups = new Backups(agenda, log, all.buckets(), policy);
+        this.backups = new Backups(agenda, log, all.buckets(), policy, conditions);
         this.packs = new Packs(agenda, log, backups, conditions, destinations);
         this.budget = new BudgetUse(policy.budget(), conditions.spent(), ticks.at(0));
         this.transfers = new Transfers(policy, conditions, ticks, agenda, log, packs, backups, observer,

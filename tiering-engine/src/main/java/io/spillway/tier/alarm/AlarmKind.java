@@ -25,6 +25,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
                     "the clock is wrong: objects may move or expire at the wrong time", "Correct the time on all nodes"),
             new AlarmKind(WARNING, "node \\S+", "/nodes",
                     "$0 is down: the cluster tolerates fewer failures", "Start the node, or replace it"),
+            new AlarmKind(CRITICAL, "reverted (node \\S+)", "/nodes",
+                    "$1 was reverted: newer objects have fewer copies", "Keep the other nodes running until the job verify has rebuilt them"),
             new AlarmKind(WARNING, "configuration of node \\S+", "/nodes",
                     "$0 is wrong: it may not store what it should", "Correct it, and restart the node"),
             new AlarmKind(WARNING, "volume \\S+", "/nodes",
@@ -49,6 +51,10 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
             // Targets.
             new AlarmKind(WARNING, "target \\S+", "/targets",
                     "$0 is paused: moves wait", "Probe the target, and correct its network, mount, credentials or owner; Spillway retries automatically"),
+            new AlarmKind(CRITICAL, "timeline of (target \\S+)", "/targets",
+                    "this appliance was cloned or reverted: it only reads $1", "Catch up from the target, take it over, or become a separate appliance"),
+            new AlarmKind(CRITICAL, "second writer in (target \\S+)", "/targets",
+                    "two copies of this appliance claim $1: deletions wait", "Take the target over on the copy that is production"),
             new AlarmKind(CRITICAL, "folder targets", "/targets",
                     "some nodes cannot read the objects in a folder target", "Mount the folder on every node"),
             new AlarmKind(WARNING, "room in (target \\S+)", "/targets",
@@ -110,6 +116,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
             // The second site.
             new AlarmKind(CRITICAL, "(site [^,]+)(?:, late objects)?(, namespace \\S+)?", "/sites",
                     "replication with $1$2 is behind: a failover would lose changes", "Check the other site, and the network to it"),
+            new AlarmKind(CRITICAL, "(site [^,]+), timeline(.*)", "/sites",
+                    "this site or $1$2 was reverted or cloned: the two differ", "Follow the advice of site status"),
             new AlarmKind(CRITICAL, "(site [^,]+), buckets(.*)", "/sites",
                     "selected buckets do not reach $1$2: a failover would lose them", "Follow the advice of site status, or deselect them"),
             new AlarmKind(WARNING, "(site [^,]+), settings(.*)", "/sites",

@@ -1,6 +1,7 @@
 package io.spillway.tier.engine;
 
 import java.time.Duration;
+import java.util.Optional;
 
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.policy.forecast.Conditions;
@@ -8,6 +9,7 @@ import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.collect.CollectSettings;
 import io.spillway.tier.move.MoveSettings;
 import io.spillway.tier.target.TargetWatch;
+import io.spillway.tier.timeline.Timeline;
 
 /**
  * How the engine works.
@@ -42,6 +44,6 @@ public record EngineSettings(int parallelMoves, long besideClients, boolean adap
     public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes) {
         return new Conditions.Upkeep(move.releaseGrace(), Expiry.KEPT, collect.grace(), move.packs().dead(),
                 backupEvery, TargetWatch.EVERY,
-                audit.every(), audit.requests(), audit.bytes(), inlineBytes);
+                audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT));
     }
 }

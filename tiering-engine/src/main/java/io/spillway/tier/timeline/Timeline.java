@@ -45,7 +45,7 @@ public final class Timeline {
     /** Uploads of packs rely on an advance for this long, so the default protection round needs only its backup's. */
     static final Duration WRITE_LEASE = Duration.ofMinutes(2);
     /** An idle appliance advances this often, which outdates its snapshots. */
-    static final Duration HEARTBEAT = Duration.ofMinutes(15);
+    public static final Duration HEARTBEAT = Duration.ofMinutes(15);
     /** Three health checks, at any of which a running original disputes the target. */
     static final Duration PROBATION = TargetWatch.EVERY.multipliedBy(3);
     private static final int HEADS_PER_CLEANUP = 8;

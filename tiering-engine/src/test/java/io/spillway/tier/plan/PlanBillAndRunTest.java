@@ -209,7 +209,7 @@ class PlanBillAndRunTest {
                         Optional.of(new Conditions.Upkeep(TestNode.RELEASE_GRACE, Expiry.KEPT, TestNode.GARBAGE_GRACE,
                                 TestNode.DEAD,
                                 DAY.multipliedBy(BACKUP_DAYS), DAY, AUDITS.every(), AUDITS.requests(), AUDITS.bytes(),
-                                8 << 10))));
+                                8 << 10, Optional.empty()))));
     }
 
     /** Does what the appliance's schedulers do, and returns how many bytes each rule has moved or deleted. */
