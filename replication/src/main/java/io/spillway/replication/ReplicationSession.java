@@ -116,7 +116,7 @@ final class ReplicationSession implements AutoCloseable {
         this.pollers = dialled
                 .map(peer -> new BulkPollers(peer, PeerCall.path(FETCH, members.namespace()), this::hear, threads));
         this.timeline = new SiteTimeline(members);
- Link link = timeline.guard(dialled.isPresent() ? said -> call(said, timeouts.answer()) : bulk);
+        Link link = timeline.guard(dialled.isPresent() ? said -> call(said, timeouts.answer()) : bulk);
         members.node().arriving().forget(container -> !members.isForeign(container));
         this.receiver = new ChangeReceiver(members.namespace(), members.node(), members.keys(),
                 new PointerVerifier(members.targets().chunks(), threads), members.targets());
@@ -516,7 +516,7 @@ final class ReplicationSession implements AutoCloseable {
     DrillReport drill() throws IOException {
         if (roles.site().role() == Role.FOLLOWS) {
             return settings.complete(drill.run(roles.complete())).with(receiver.missing().problems())
- .with(roles.divergence().stream());
+                    .with(roles.divergence().stream());
         }
         if (roles.site().role() == Role.WRITES) {
             changeSettings((_, site) -> replicator.announce(site));
@@ -550,7 +550,8 @@ final class ReplicationSession implements AutoCloseable {
         List<String> troubles = new ArrayList<>();
         Site site = roles.acting().orElseThrow();
         Optional<String> silent = silence.now(site).map(since -> "site " + site.name() + " " + since);
-        roles.divergence().or(roles::split).or(() -> silent).or(() -> Optional.ofNullable(problem)).ifPresent(troubles::add);
+        roles.divergence().or(roles::split).or(() -> silent).or(() -> Optional.ofNullable(problem))
+                .ifPresent(troubles::add);
         for (ContainerEntry container : replicator.chosen().containers()) {
             String name = container.name().value();
             try {

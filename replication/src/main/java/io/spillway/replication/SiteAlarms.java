@@ -84,8 +84,8 @@ final class SiteAlarms {
             return;
         }
         roles.divergence().ifPresentOrElse(problem -> alarms.raise(ofTimeline(site), problem),
- () -> alarms.clear(ofTimeline(site)));
- lookAtTargets(site);
+                () -> alarms.clear(ofTimeline(site)));
+        lookAtTargets(site);
         lookAtFunctions(site);
         lookAtLeft(site);
         lookAtRefused(site, late);
@@ -188,7 +188,7 @@ final class SiteAlarms {
         alarms.clear(ofFunctions(site));
         alarms.clear(ofTargets(site));
         alarms.clear(ofTimeline(site));
- alarms.clear(ofSettings(site));
+        alarms.clear(ofSettings(site));
     }
 
     private static String subject(Site site) {

@@ -105,7 +105,8 @@ class RevertedSiteTest extends TwoSites {
 
     private void awaitRecoveryPoint() throws Exception {
         Instant now = Instant.now();
-        await("the recovery point", () -> b.pair().status().filter(status -> status.complete().isAfter(now)).isPresent());
+        await("the recovery point",
+                () -> b.pair().status().filter(status -> status.complete().isAfter(now)).isPresent());
     }
 
     private void snapshot(SiteOnDisk site) throws Exception {

@@ -68,9 +68,9 @@ public class TargetController {
 
     TargetController(PriceCatalog prices, LineSpeeds lines, TargetAdministration targets, PolicyRegistry policies,
             BackupScheduler backups, TargetForks forks,
- TieringEngine engine, Optional<SitePairs> pairs) {
+            TieringEngine engine, Optional<SitePairs> pairs) {
         this.forks = forks;
- this.lines = lines;
+        this.lines = lines;
         this.pairs = pairs;
         this.prices = prices;
         this.targets = targets;

@@ -99,7 +99,7 @@ final class CommandTree {
             new HelpSection("Tiering and disaster recovery", List.of(
                     new Branch("target", TargetCommand::new,
                             new Branch("audit", TargetAuditCommand::new),
- new Branch("detach", DetachCommand::new),
+                            new Branch("detach", DetachCommand::new),
                             new Branch("probe", TargetProbeCommand::new),
                             new Branch("extract", PackExtractCommand::new),
                             new Branch("prices", PricesCommand::new),
@@ -117,7 +117,7 @@ final class CommandTree {
                             new Branch("outlook", OutlookCommand::new)),
                     new Branch("backup", BackupNoun::new,
                             new Branch("create", BackupCommand::new),
- new Branch("branch", BranchCommand::new),
+                            new Branch("branch", BranchCommand::new),
                             new Branch("restore", RestoreCommand::new)),
 
                     new Branch("site", SiteCommand::new,

@@ -94,7 +94,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     private Optional<String> formerOwner = Optional.empty();
 
     @Option(names = "--branch", paramLabel = "NAME", description = "The branch of backups to restore, after a clone or a revert."
- + " If there are several, a restore without this option lists them and stops.")
+            + " If there are several, a restore without this option lists them and stops.")
     private Optional<String> branch = Optional.empty();
 
     @Option(names = "--without-recovery-key", description = "Restore from an unencrypted target without the recovery key, abandoning encrypted data in other targets.")
@@ -140,8 +140,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
             if (formerOwner.isPresent()) {
                 from.selectFormerOwner(formerOwner.get());
             }
- from.selectBranch(branch);
- if (formerOwner.isEmpty() && !rehearse && !readOnly) {
+            from.selectBranch(branch);
+            if (formerOwner.isEmpty() && !rehearse && !readOnly) {
                 confirmation.require("target %s belongs to cluster %s. ".formatted(name, from.cluster())
                         + "A restore takes it over, with the cluster's other targets: if a node of that cluster is still running, it can no longer move"
                         + " objects there or make backups. To look first, add --rehearse.");
@@ -158,7 +158,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         purpose);
                 moved = watch.summary();
             }
-            RestoreAnswer result = answer(restored, from.branchNotes(), Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1);
+            RestoreAnswer result = answer(restored, from.branchNotes(),
+                    Duration.ofNanos(System.nanoTime() - begun).toSeconds() + 1);
             answer.print(AdminClient.write(result), () -> text(result, node.data(), moved));
             return result.complete() ? ExitCode.DONE : ExitCode.PARTLY;
         }
@@ -170,9 +171,9 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         try (RestoreSource from = RestoreSource.open(describe(name, target),
                 new TargetProviders(Path.of("").toAbsolutePath(), List.of()))) {
             if (formerOwner.isEmpty()) {
- from.selectBranch(branch);
-}
- if (recoveryKey.isPresent() || masterKey.isEmpty()) {
+                from.selectBranch(branch);
+            }
+            if (recoveryKey.isPresent() || masterKey.isEmpty()) {
                 var _ = from.unlock(
                         recoveryKey.isPresent()
                                 ? Optional.of(RecoveryCommand.read(recoveryKey.get()))
@@ -215,7 +216,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 problems.isEmpty(), rehearse, seconds, restored.report().settingsAsOf().orElse(null),
                 List.copyOf(restored.report().reach().fenced().keySet()),
                 Stream.concat(branches.stream(), RestoreProblems.notes(restored).stream()).toList(),
- restored.view().map(ReadOnlyView::safeUntil).orElse(null));
+                restored.view().map(ReadOnlyView::safeUntil).orElse(null));
     }
 
     private String text(RestoreAnswer restored, Path data, String moved) {

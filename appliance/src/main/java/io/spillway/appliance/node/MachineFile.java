@@ -30,14 +30,16 @@ public final class MachineFile implements Timelines.Machine {
 
     public MachineFile(Path data) throws IOException {
         file = data.resolve("machine");
-        digest = UUID.nameUUIDFromBytes((describeFolder(data) + cardAddresses()).getBytes(StandardCharsets.UTF_8)) + "\n";
+        digest = UUID.nameUUIDFromBytes((describeFolder(data) + cardAddresses()).getBytes(StandardCharsets.UTF_8))
+                + "\n";
         if (Files.exists(file)) {
             copy = !Files.readString(file, StandardCharsets.ISO_8859_1).equals(digest);
         } else {
             store();
         }
         if (copy) {
-            LOG.warn("The data directory was copied or moved. Deletions in targets wait in case the original still runs");
+            LOG.warn(
+                    "The data directory was copied or moved. Deletions in targets wait in case the original still runs");
         }
     }
 

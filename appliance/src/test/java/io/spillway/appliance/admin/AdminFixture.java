@@ -58,7 +58,8 @@ public final class AdminFixture {
                 tier.policies(), tier.records(), tier.plans(), tier.runs(),
                 tier.backups(), tier.recalls(), tier.history(), tier.engine(), tier.moves(), tier.census(),
                 tier.bills(), tier.insights(), tier.keys(), tier.encryption(), tier.webhooks(), tier.alerts(),
-                tier.transfers(), tier.activity(), tier.lines(), tier.prices(), tier.rollbacks(), tier.emptying())
+                tier.transfers(), tier.activity(), tier.lines(), tier.prices(), tier.rollbacks(), tier.emptying(),
+                tier.forks())
                 .forEach(context::registerSingleton);
         context.registerSingleton(tier.reads().scanners());
         var functions = new FunctionCatalog(tier.functions());

@@ -110,6 +110,7 @@ import io.spillway.tiering.target.admin.EvacuationJobs;
 import io.spillway.tiering.target.admin.Evacuations;
 import io.spillway.tiering.target.admin.KeyRotation;
 import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.target.admin.TargetForks;
 
 /** A cluster of one node in a folder and the tier over it, as the appliance puts them together, without its doors. */
 public final class TierOnDisk implements AutoCloseable {
@@ -244,7 +245,7 @@ public final class TierOnDisk implements AutoCloseable {
                 beans.getBean(Alerts.class),
                 beans.getBean(TransferRequests.class), beans.getBean(TransferActivity.class),
                 beans.getBean(LineSpeeds.class), beans.getBean(RollbackJobs.class),
-                beans.getBean(EvacuationJobs.class));
+                beans.getBean(EvacuationJobs.class), beans.getBean(TargetForks.class));
     }
 
     /** What the routes of the tier ask. */
@@ -258,7 +259,7 @@ public final class TierOnDisk implements AutoCloseable {
             TierStatistics census, CostEstimates bills, PriceCatalog prices, Insights insights, AccountKeys keys,
             KeyRotation encryption,
             Webhooks webhooks, Alerts alerts, TransferRequests transfers, TransferActivity activity,
-            LineSpeeds lines, RollbackJobs rollbacks, EvacuationJobs emptying) {}
+            LineSpeeds lines, RollbackJobs rollbacks, EvacuationJobs emptying, TargetForks forks) {}
 
     /** The cluster as it is, for tests that need more than a view that is made up. */
     public ClusterView view(NodeIdentity identity) {

@@ -290,7 +290,7 @@ public final class TargetCommand extends ConsoleCommand {
     @Command(name = "take-over", description = {
             "Makes this appliance the target's only writer, and fences the previous owner.",
             "Use it after a site failover, a mistaken restore, or a revert to a snapshot. A full backup follows.",
- "Backups that this appliance does not know are kept as a branch. Other diverged targets are taken over too."}, footer = {
+            "Backups that this appliance does not know are kept as a branch. Other diverged targets are taken over too."}, footer = {
                     "%nExamples:", "  spillway target take-over archive"})
     int takeOver(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {

@@ -223,8 +223,9 @@ public final class ClusterNode implements AutoCloseable {
         repair = new Repair(directory, conscience, storage.policies(), self, around.clock(), around.random());
 
         generation = new NodeGeneration(directory, conscience, self,
- configuration.directory().resolveSibling("directory.generation"), around.clock());
- verification = new Verification(directory, conscience, repair, generation, self, services.verifyEvery(), around.clock());
+                configuration.directory().resolveSibling("directory.generation"), around.clock());
+        verification = new Verification(directory, conscience, repair, generation, self, services.verifyEvery(),
+                around.clock());
         var encryption = new ObjectEncryption(directory, around.encryption());
         Authoriser quotas = new QuotaCheck(clients, directory, collector::stillRead);
         store = new ClusterObjectStore(local, quotas, notes, encryption);

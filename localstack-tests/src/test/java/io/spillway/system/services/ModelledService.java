@@ -136,9 +136,9 @@ public final class ModelledService implements AutoCloseable {
     private synchronized Answer answer(String method, String bucketName, Request request) {
         try {
             admit(bucketName, request);
- if (full && method.equals("PUT")) {
- throw new Refusal(507, "XMinioStorageFull");
-}
+            if (full && method.equals("PUT")) {
+                throw new Refusal(507, "XMinioStorageFull");
+            }
             Answer answer = request.key().isEmpty() ? onBucket(method, request) : onObject(method, request);
             if (damagesUploads && method.equals("PUT") && !request.query().containsKey("uploadId")) {
                 bucket.damage(request.key());

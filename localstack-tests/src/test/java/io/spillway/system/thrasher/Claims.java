@@ -32,7 +32,8 @@ final class Claims {
         }
 
         Client createKey(Tenant tenant) throws IOException {
-            return Client.of(CommandLine.of(data).json("key create --namespace %s --account %s".formatted(tenant.namespace, tenant.account)));
+            return Client.of(CommandLine.of(data)
+                    .json("key create --namespace %s --account %s".formatted(tenant.namespace, tenant.account)));
         }
 
         @Override

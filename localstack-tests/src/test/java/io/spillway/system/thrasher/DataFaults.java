@@ -62,7 +62,8 @@ final class DataFaults {
         for (Path folder : folders) {
             found.addAll(Unavailable.retry(() -> {
                 try (Stream<Path> files = Files.walk(folder)) {
-                    return files.filter(file -> file.toString().matches(pattern) && Files.isRegularFile(file)).sorted().toList();
+                    return files.filter(file -> file.toString().matches(pattern) && Files.isRegularFile(file)).sorted()
+                            .toList();
                 } catch (UncheckedIOException e) {
                     throw new Unavailable("a file went away during the listing: " + e);
                 }
@@ -143,7 +144,8 @@ final class DataFaults {
             CloudStore store = source.target().store();
             for (Listing.Item item : store.listAll(ownBackups(on), 1000)) {
                 if (item instanceof Listing.Stored stored && stored.key().value().matches(pattern)) {
-                    assertThat(store.delete(List.of(stored.ref()))).allMatch(CloudRemover.Removal.Gone.class::isInstance);
+                    assertThat(store.delete(List.of(stored.ref())))
+                            .allMatch(CloudRemover.Removal.Gone.class::isInstance);
                 }
             }
         }
@@ -212,7 +214,8 @@ final class DataFaults {
         }
     }
 
-    private static void requireReadable(Deployment on, ModelBucket bucket, String prefix, String command) throws Exception {
+    private static void requireReadable(Deployment on, ModelBucket bucket, String prefix, String command)
+            throws Exception {
         for (String key : bucket.keys().stream().filter(any -> any.startsWith(prefix)).toList()) {
             Fact fact = bucket.objects.get(key);
             try {
@@ -245,7 +248,8 @@ final class DataFaults {
         on.random.nextBytes(body);
         bucket.put(on.primary, key, body, ModelBucket.Upload.SINGLE);
         List<Path> chunks = files(on.primary.nodes.stream().flatMap(node -> node.volumes.stream()).toList(),
-                ".*/[0-9a-f]{32}").stream().filter(file -> file.toFile().length() / 1_000 == body.length / 1_000).toList();
+                ".*/[0-9a-f]{32}").stream().filter(file -> file.toFile().length() / 1_000 == body.length / 1_000)
+                .toList();
         assertThat(chunks).as("the chunks of %s", key).isNotEmpty();
         var _ = harm(on, chunks, DataFaults::rot);
         ProtectionActions.awaitRecoveryPoint(on);

@@ -85,7 +85,7 @@ final class Deployment {
     void setUp() throws Exception {
         primary = newSite(has(Feature.PREVIOUS_RELEASE) ? List.of(Release.values()).getLast().lib() : build);
         primary.growTo(plan.nodes());
- knowsProtection = hasLevel25();
+        knowsProtection = hasLevel25();
         tenants.addAll(List.of(new Tenant(Site.DEFAULT, "media"), new Tenant(Site.DEFAULT, "partner")));
         if (has(Feature.SHREDDING)) {
             tenants.add(new Tenant(Site.DEFAULT, Tenant.LEAVER));
@@ -156,7 +156,7 @@ final class Deployment {
     private Target s3Target(String name) throws IOException {
         ModelledService service = own(new ModelledService(ServiceModel.R2));
         fillTarget = Optional.of(service::fill);
- cloud = Optional.of(own(new Relay(service::endpoint, latency())));
+        cloud = Optional.of(own(new Relay(service::endpoint, latency())));
         Path credentials = Files.writeString(folder.resolve("target-credentials"),
                 "[default]\naws_access_key_id = thrasher\naws_secret_access_key = secret\n");
         return new Target(Site.DEFAULT, name, List.of("--type", "s3", "--bucket", ModelledService.BUCKET, "--region",

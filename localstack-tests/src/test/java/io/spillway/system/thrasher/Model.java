@@ -114,7 +114,7 @@ final class Model {
         return Stream.concat(
                 site.json(Site.DEFAULT, "lost").valueStream()
                         .filter(lost -> lost.get("bucket").asText().equals(bucket.toString())
- && !lost.path("history").asBoolean()),
+                                && !lost.path("history").asBoolean()),
                 site.json(bucket.tenant.namespace, "site status --late").path("buckets").valueStream()
                         .filter(entry -> entry.get("name").asText().equals(bucket.toString()))
                         .flatMap(entry -> entry.path("lateObjects").valueStream()))

@@ -13,10 +13,10 @@ import io.spillway.system.command.CommandProcess;
 final class ProtectionActions {
     static final List<Action> ALL = List.of(
             new Action("await-recovery-point", 8, Deployment::protects, on -> {
- ClientActions.write(on);
- awaitRecoveryPoint(on);
-}),
- new Action("check-claims", 4, Deployment::hidesFaults, Claims::auditAndCheck),
+                ClientActions.write(on);
+                awaitRecoveryPoint(on);
+            }),
+            new Action("check-claims", 4, Deployment::hidesFaults, Claims::auditAndCheck),
             new Action("rollback", 8, Deployment::protects, ProtectionActions::rollBack));
 
     private ProtectionActions() {}
@@ -40,7 +40,8 @@ final class ProtectionActions {
     /** The state of a bucket at a moment to which it can be rolled back. */
     record Moment(ModelBucket bucket, Instant time, Map<String, String> values) {
         CommandProcess attemptRollback(Deployment on) throws Exception {
-            return on.primary.attempt(bucket.tenant.namespace, "bucket rollback --yes --wait", bucket.name, "--to", time);
+            return on.primary.attempt(bucket.tenant.namespace, "bucket rollback --yes --wait", bucket.name, "--to",
+                    time);
         }
 
         void rollBack(Deployment on) throws Exception {

@@ -59,7 +59,7 @@ final class Site implements AutoCloseable {
         volatile ApplianceProcess process;
         volatile boolean serving;
         private volatile URI s3;
- private boolean started;
+        private boolean started;
 
         private Node(int disks) throws IOException {
             IntStream.range(0, disks).forEach(disk -> volumes.add(data.resolve("volume-" + disk)));
@@ -101,7 +101,7 @@ final class Site implements AutoCloseable {
         void join(String invitation) throws Exception {
             process = ApplianceProcess.start(launch().joining(invitation));
             s3 = process.s3();
- started = true;
+            started = true;
             serving = true;
         }
 
@@ -128,7 +128,7 @@ final class Site implements AutoCloseable {
     }
 
     Site(Path folder, Path lib, List<String> settings, boolean servesSwift) throws IOException {
- this.servesSwift = servesSwift;
+        this.servesSwift = servesSwift;
         this.folder = Files.createDirectories(folder);
         this.lib = lib;
         this.settings = settings;

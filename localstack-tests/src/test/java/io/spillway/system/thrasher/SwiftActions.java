@@ -19,8 +19,9 @@ final class SwiftActions {
 
     private record Session(String url, String token) {
         static Session open(String address, Client key) throws Exception {
-            Client.Response login = Unavailable.retry(() -> Client.send(HttpRequest.newBuilder(URI.create("http://" + address + "/auth/v1.0"))
-                    .header("X-Auth-User", key.keyId()).header("X-Auth-Key", key.secret())));
+            Client.Response login = Unavailable
+                    .retry(() -> Client.send(HttpRequest.newBuilder(URI.create("http://" + address + "/auth/v1.0"))
+                            .header("X-Auth-User", key.keyId()).header("X-Auth-Key", key.secret())));
             return new Session(login.header("X-Storage-Url"), login.header("X-Auth-Token"));
         }
 
@@ -29,7 +30,8 @@ final class SwiftActions {
         }
 
         void put(HttpRequest.Builder request, byte[] body) throws Exception {
-            Client.Response response = Unavailable.retry(() -> Client.send(request.PUT(HttpRequest.BodyPublishers.ofByteArray(body))));
+            Client.Response response = Unavailable
+                    .retry(() -> Client.send(request.PUT(HttpRequest.BodyPublishers.ofByteArray(body))));
             assertThat(response.status()).as(response.text()).isLessThan(300);
         }
 
@@ -64,7 +66,8 @@ final class SwiftActions {
                         || !protectsSegments && answer.path("cause").asText().contains(segments.name));
         if (status.hasNonNull("recoveryPoint") && status.at("/lost/versions").asLong() == 0) {
             try (var view = new Claims.View(on)) {
-                Session.open(view.swift, view.createKey(tenant)).requireContent(film, content, films + " is called protected");
+                Session.open(view.swift, view.createKey(tenant)).requireContent(film, content,
+                        films + " is called protected");
             }
         }
 
@@ -89,7 +92,8 @@ final class SwiftActions {
             swift.put(swift.request(film).header("X-Object-Manifest", segments + "/film/"), new byte[0]);
         } else {
             swift.put(swift.request(film + "?multipart-manifest=put"), """
-                    [{"path": "/%1$s/film/0"}, {"path": "/%1$s/film/1"}]""".formatted(segments).getBytes(StandardCharsets.UTF_8));
+                    [{"path": "/%1$s/film/0"}, {"path": "/%1$s/film/1"}]""".formatted(segments)
+                    .getBytes(StandardCharsets.UTF_8));
         }
         swift.requireContent(film, content, "the upload succeeded");
         return content;

@@ -33,6 +33,9 @@ class ThrasherIT {
     private static final long PROTECTION_SEED = 123953;
     private static final List<String> PROTECTION_STEPS = List.of("rollback", "await-recovery-point", "restore");
 
+    private static final long HIDDEN_FAULTS_SEED = 4255;
+    private static final List<String> HIDDEN_FAULTS_STEPS = List.of("delete-packs", "delete-backups");
+
     private static List<String> listed(String property, String otherwise) {
         return Stream.of(System.getProperty(property, otherwise).split(",", -1)).filter(word -> !word.isEmpty())
                 .toList();
@@ -52,12 +55,15 @@ class ThrasherIT {
         Stream<Plan> plans = seeds
                 .map(seed -> new Plan(seed, Integer.getInteger("thrasher.steps", minutes == 0 ? 8 : 16), without));
         return fixed
- ? Stream.concat(plans, Stream.of(new Plan(WIDE_AREA_SEED, 1, without), protectionPlan(without)))
+                ? Stream.concat(plans, Stream.of(new Plan(WIDE_AREA_SEED, 1, without),
+                        limitedTo(PROTECTION_STEPS, PROTECTION_SEED, without),
+                        limitedTo(HIDDEN_FAULTS_STEPS, HIDDEN_FAULTS_SEED, Set.of())))
                 : plans;
     }
 
-    private static Plan protectionPlan(Set<String> without) { return new Plan(PROTECTION_SEED, PROTECTION_STEPS.size(), Stream.concat(without.stream(), Thrasher.ACTIONS.stream().map(Action::name)
-                .filter(name -> !PROTECTION_STEPS.contains(name) && !name.equals("write"))).collect(Collectors.toSet()));
+    private static Plan limitedTo(List<String> steps, long seed, Set<String> without) {
+        return new Plan(seed, steps.size(), Stream.concat(without.stream(), Thrasher.ACTIONS.stream().map(Action::name)
+                .filter(name -> !steps.contains(name) && !name.equals("write"))).collect(Collectors.toSet()));
     }
 
     private static Path build() throws Exception {

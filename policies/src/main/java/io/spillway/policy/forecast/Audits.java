@@ -23,7 +23,8 @@ record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs p
 
     /** A protecting target is checked hourly: its owner, and listings of open uploads, backups, settings and keys. */
     void startBackupChecks(int backups) {
-        Traffic daily = Traffic.asking((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups, PAGE), 1).times((double) DAY.toHours());
+        Traffic daily = Traffic.asking((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups, PAGE), 1)
+                .times((double) DAY.toHours());
         log.add(target.name(), Purpose.AUDITS, agenda.now(), daily);
         agenda.every(DAY, _ -> log.add(target.name(), Purpose.AUDITS, agenda.now(), daily));
     }

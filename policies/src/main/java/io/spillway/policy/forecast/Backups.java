@@ -74,8 +74,8 @@ final class Backups {
     private record Copy(Instant made, double bytes) {}
 
     Backups(Agenda agenda, TrafficLog log, Map<String, Bucket> buckets, Policy policy, Conditions conditions) {
- this.timeline = conditions.upkeep().flatMap(Conditions.Upkeep::heartbeat)
- .map(_ -> Traffic.uploading(1, 0, 0).plus(Traffic.asking(2, 0))).orElse(Traffic.NONE);
+        this.timeline = conditions.upkeep().flatMap(Conditions.Upkeep::heartbeat)
+                .map(_ -> Traffic.uploading(1, 0, 0).plus(Traffic.asking(2, 0))).orElse(Traffic.NONE);
         this.protecting = policy.protect().target();
         this.holds = policy.rules().stream().anyMatch(Rule::isHold);
         this.agenda = agenda;
@@ -203,7 +203,8 @@ final class Backups {
         folder.copies.add(new Copy(now, bytes));
         log.store(target, Purpose.BACKUPS, now, bytes);
         log.add(target, Purpose.BACKUPS, now,
-                Traffic.uploading(1, 0, bytes).plus(Traffic.asking(listings, prune(folder, target, kept) ? 3 : 2)).plus(timeline)
+                Traffic.uploading(1, 0, bytes).plus(Traffic.asking(listings, prune(folder, target, kept) ? 3 : 2))
+                        .plus(timeline)
                         .times(times));
     }
 

@@ -85,7 +85,7 @@ public final class SiteRoles {
         this.replicator = replicator;
         this.leftBehind = leftBehind;
         this.claims = claims;
- this.timeline = timeline;
+        this.timeline = timeline;
         this.silence = silence;
         this.sure = members.clock().instant().plus(doubt);
         this.settled = doubt.isZero();
@@ -204,7 +204,7 @@ public final class SiteRoles {
         if (beat.epoch() > site.epoch() && beat.role() == Role.WRITES) {
             follow(beat.epoch());
         } else if (site.role() == Role.FOLLOWS && beat.epoch() == site.epoch() && beat.complete().isAfter(complete)
- && beat.marks().map(timeline::isAwareOfRevert).orElse(true)) {
+                && beat.marks().map(timeline::isAwareOfRevert).orElse(true)) {
             complete = beat.complete();
             if (complete.isAfter(site.complete().plus(NOTE_COMPLETE))) {
                 sites.change(same -> same.completeUpTo(complete));
@@ -381,7 +381,7 @@ public final class SiteRoles {
             Answered answer;
             try {
                 answer = link.say(new Message.Beat(members.self(), Role.WRITES, epoch, complete, Optional.empty(),
- timeline.marks()));
+                        timeline.marks()));
             } catch (IOException e) {
                 throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
                         + ". If it is lost, make this site the primary again with: spillway site promote --lost", e);
@@ -404,8 +404,8 @@ public final class SiteRoles {
      */
     public Site promote(boolean lost) throws IOException {
         requireNotRestored();
- timeline.requireUndiverged();
- if (lost) {
+        timeline.requireUndiverged();
+        if (lost) {
             try {
                 choose(isTalking());
             } catch (ObjectStoreException e) {

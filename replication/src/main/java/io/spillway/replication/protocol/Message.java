@@ -94,7 +94,7 @@ public sealed interface Message {
      * @param finding what has come of the other site's wish, if it has one
      */
     record Beat(ClusterId site, Role role, long epoch, Instant complete, Optional<Finding> finding,
- Optional<TimelineMarks> marks) implements Said {}
+            Optional<TimelineMarks> marks) implements Said {}
 
     /**
      * Answers any {@link Beat} and {@link Offer}.
@@ -107,7 +107,7 @@ public sealed interface Message {
      */
     record Heard(Role role, long epoch, Optional<Wish> wish, long left, Map<String, String> readable,
             Optional<Integer> level, Optional<DivergentChange.Count> changes,
- Optional<TimelineMarks> marks) implements Answered {}
+            Optional<TimelineMarks> marks) implements Answered {}
 
     /** @param number tells it from earlier ones */
     record Wish(long number, Terms terms) {}

@@ -508,7 +508,7 @@ public final class Replicator implements AutoCloseable {
                 .map(container -> container.name().value()).toList();
         sender.keepOnly(known);
         problems.keySet().retainAll(known);
- owed.keySet().retainAll(known);
+        owed.keySet().retainAll(known);
         for (ContainerEntry container : sent) {
             if (!notMade.containsKey(container.ref()) && !sender.progress().containsKey(container.ref())) {
                 send(container.ref());
@@ -597,7 +597,7 @@ public final class Replicator implements AutoCloseable {
     /** What was known of a bucket at the other site, as the roles have changed. */
     public void forget(ContainerRef container) {
         owed.remove(container);
- sender.forget(container);
+        sender.forget(container);
         retrieval.look(container);
     }
 

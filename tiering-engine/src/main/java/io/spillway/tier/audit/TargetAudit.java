@@ -382,7 +382,8 @@ final class TargetAudit {
         String name = key.value();
         return name.startsWith(TargetOwnership.MARKER.value()) || name.startsWith(PROBES)
                 || ClusterFolders.of(key)
-                        .filter(cluster -> name.startsWith(cluster + KEYS) || name.startsWith(cluster + Timelines.FOLDER)
+                        .filter(cluster -> name.startsWith(cluster + KEYS)
+                                || name.startsWith(cluster + Timelines.FOLDER)
                                 || name.startsWith(BackupKeys.namespaceFolder(cluster)))
                         .isPresent()
                 || isBackup(key);

@@ -65,7 +65,8 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
             target.ownership().prove();
             copies = listing.get();
         }
-        BackupName inBranch = wanted.newerThan(new BackupName(Long.MAX_VALUE, target.ownership().lastAbandonedTerm(), 0));
+        BackupName inBranch = wanted
+                .newerThan(new BackupName(Long.MAX_VALUE, target.ownership().lastAbandonedTerm(), 0));
         BackupName name = copies.newest().map(newest -> inBranch.newerThan(newest.name())).orElse(inBranch);
         if (name.parent().filter(parent -> copies.chain(parent).isEmpty()).isPresent()) {
             throw new IOException(
@@ -75,7 +76,8 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         fence.check();
         if (name.term() > BackupName.LAST_TERM) {
             throw new IOException(
-                    "no backup can be newer than \"" + copies.newest().map(Object::toString).orElse("timeline/branch-*") + "\" in target "
+                    "no backup can be newer than \"" + copies.newest().map(Object::toString).orElse("timeline/branch-*")
+                            + "\" in target "
                             + target.name() + ", which Spillway has not made; move it out of the target");
         }
         CloudKey key = BackupKeys.key(folder, name);

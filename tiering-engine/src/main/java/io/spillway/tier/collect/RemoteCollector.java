@@ -227,7 +227,7 @@ public final class RemoteCollector {
 
     private boolean isPaused(GarbageNote note) {
         return targets.find(targetOf(note)).filter(found -> !breaker.admits(found)
- || found.members().stream().anyMatch(member -> member.ownership().holdsDeletions())).isPresent();
+                || found.members().stream().anyMatch(member -> member.ownership().holdsDeletions())).isPresent();
     }
 
     /** Bytes that a backup may still point to: of an attempt none does, and a refusal came after the question. */

@@ -146,7 +146,8 @@ public final class BackupBranches {
     public void delete(Branch branch) throws CloudException {
         folder.delete(backups().stream().filter(backup -> branch.contains(backup.name()))
                 .map(StoredBackups.Entry::ref).toList());
-        folder.delete(folder.list().refs(entry -> entry instanceof BranchEnd end && end.lastTerm() == branch.lastTerm()));
+        folder.delete(
+                folder.list().refs(entry -> entry instanceof BranchEnd end && end.lastTerm() == branch.lastTerm()));
     }
 
     private List<StoredBackups.Entry> backups() throws CloudException {

@@ -69,8 +69,6 @@ public final class Timeline {
     /** Why the last attempt to advance failed. Written under {@link #advancing}. */
     private volatile Optional<CloudException> failure = Optional.empty();
 
-    
-
     Timeline(Timelines all, Timelines.Host host, TargetRecord target, CloudStore store) {
         this.folder = new TimelineFolder(store, host.cluster());
         this.all = all;
@@ -232,7 +230,7 @@ public final class Timeline {
 
     private Contents observe() throws CloudException {
         Contents contents = folder.list();
- observed = Optional.of(contents);
+        observed = Optional.of(contents);
         return contents;
     }
 
@@ -299,7 +297,7 @@ public final class Timeline {
     public void forgetDivergence() throws ObjectStoreException {
         lastAdvance = OptionalLong.empty();
         lastCheck = OptionalLong.empty();
- host.texts().forget(divergedRow);
+        host.texts().forget(divergedRow);
     }
 
     /** Returns whether another copy has written in this epoch or a later one. */
@@ -344,8 +342,6 @@ public final class Timeline {
         Optional<Contents> last = observed;
         return (last.isPresent() ? last.get() : observe()).lastAbandonedTerm();
     }
-
-    
 
     private boolean isOlder(OptionalLong nanos, Duration age) {
         return nanos.isEmpty() || host.ticker().since(nanos.getAsLong()).compareTo(age) >= 0;

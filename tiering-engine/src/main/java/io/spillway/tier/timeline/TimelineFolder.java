@@ -17,11 +17,11 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudRemover;
+import io.spillway.cloud.api.CloudSource.BytesSource;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.cloud.api.CloudSource.BytesSource;
 import io.spillway.tier.target.OwnershipProof;
 
 /** The empty objects whose names record a cluster's timeline in a target (docs/formats/target-owner.md). */

@@ -87,7 +87,8 @@ class TimelineTest {
         Timeline timeline(String name) {
             return timelines.open(record(name), new ForwardingCloudStore(targets.get(name)) {
                 @Override
-                public StoredObject put(CloudKey key, CloudSource source, CloudStore.PutCondition condition, UploadJournal journal)
+                public StoredObject put(CloudKey key, CloudSource source, CloudStore.PutCondition condition,
+                        UploadJournal journal)
                         throws CloudException, IOException {
                     hook.run();
                     StoredObject stored = super.put(key, source, condition, journal);
@@ -301,7 +302,8 @@ class TimelineTest {
         assertThat(reverted.timeline("cold").hasForeignHeads()).isTrue();
         var branches = new BackupBranches(targets.get("cold"), CLUSTER);
 
-        assertThat(branches.abandonCurrent(new Owner(CLUSTER.value(), ++reverted.epoch), Instant.now())).contains("epoch-1");
+        assertThat(branches.abandonCurrent(new Owner(CLUSTER.value(), ++reverted.epoch), Instant.now()))
+                .contains("epoch-1");
         assertThat(reverted.backsUp("cold")).isTrue();
 
         assertThat(original.backsUp("cold")).isFalse();

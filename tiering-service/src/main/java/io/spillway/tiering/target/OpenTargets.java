@@ -136,7 +136,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     /** @param otherSite the cluster of the other site of a pair, if there is one */
     public OpenTargets(Timelines.Host host, TargetRecords records, TargetProviders providers, AccountKeys keys,
- TargetBudget budget, Function<NamespaceName, Optional<UUID>> otherSite) {
+            TargetBudget budget, Function<NamespaceName, Optional<UUID>> otherSite) {
         this.otherSite = otherSite;
         this.budget = budget;
         this.records = records;
@@ -172,7 +172,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
     private Target target(Opened target) {
         Map<String, String> settings = target.record().settings();
         return new Target(target.record().name(), shownClass(target.record()), target.fenced(),
- target.ownership(), target.keys(), target.compression())
+                target.ownership(), target.keys(), target.compression())
                 .with(TargetRequest.layout(settings), Optional.of(TargetRequest.packs(settings)));
     }
 
@@ -350,7 +350,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
                     : "cluster " + seen.cluster();
         }
         return seen.epoch() == target.ownerEpoch() && !TargetRequest.isReadOnly(target.settings())
- && !timelines.diverged().contains(target.name()) ? "this node" : "another node";
+                && !timelines.diverged().contains(target.name()) ? "this node" : "another node";
     }
 
     /** The same for clients' reads, which want less of a target: of a pair, one is enough. */
@@ -483,8 +483,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
                             clusterPace.await(name, now, bytes, calls);
                         });
                 TargetRecord found = record.get();
- var ownership = new Ownership(found, paced);
- var fenced = new FencedCloudStore(paced, cluster, ownership.timeline);
+                var ownership = new Ownership(found, paced);
+                var fenced = new FencedCloudStore(paced, cluster, ownership.timeline);
                 known = new Opened(found, store, paced,
                         new TargetKeys(keys, fenced, ownership, cluster, found.name(),
                                 TargetRequest.encryption(found.settings())),

@@ -37,7 +37,8 @@ public final class NodeGeneration {
     /** The free space of this node's volumes at the last count. While it stays the same, no chunk has arrived. */
     private long freeBytes = -1;
 
-    public NodeGeneration(ChunkDirectory directory, Conscience conscience, NodeId self, Path file, InstantSource clock) {
+    public NodeGeneration(ChunkDirectory directory, Conscience conscience, NodeId self, Path file,
+            InstantSource clock) {
         this.directory = directory;
         this.conscience = conscience;
         this.file = file;
@@ -59,7 +60,8 @@ public final class NodeGeneration {
                 long shared = sharedCount();
                 // A node that replaces a lost one has no file.
                 if (shared > own && Files.exists(file)) {
-                    LOG.warn("This node was reverted to an earlier state. The job verify rebuilds the chunks that it lacks");
+                    LOG.warn(
+                            "This node was reverted to an earlier state. The job verify rebuilds the chunks that it lacks");
                     directory.texts().keep(revertRow, clock.instant().toString());
                 }
                 String next = Long.toString(Math.max(own, shared) + 1);

@@ -72,12 +72,13 @@ public final class Verification {
     private volatile Refetch refetch = (_, _, _) -> {};
 
     /** @param every within this time, each file is read once */
-    public Verification(ChunkDirectory directory, Conscience conscience, Repair repair, NodeGeneration generation, NodeId self, Duration every,
+    public Verification(ChunkDirectory directory, Conscience conscience, Repair repair, NodeGeneration generation,
+            NodeId self, Duration every,
             InstantSource clock) {
         this.directory = directory;
         this.conscience = conscience;
         this.repair = repair;
- this.generation = generation;
+        this.generation = generation;
         this.every = every;
         this.clock = clock;
         this.job = new Job(NAME, directory, self, clock);
@@ -98,7 +99,8 @@ public final class Verification {
         Job.Progress last = job.state();
         // The rest of the time is for what is slower than thought.
         Duration between = every.multipliedBy(4).dividedBy(5);
-        if (last.ended().isPresent() && last.reason().equals(REGULAR) && clock.instant().isBefore(last.begun().plus(between))) {
+        if (last.ended().isPresent() && last.reason().equals(REGULAR)
+                && clock.instant().isBefore(last.begun().plus(between))) {
             return;
         }
         long bytes = directory.usages().stream().map(BucketUsage::usage).mapToLong(usage -> usage.bytes()).sum();
@@ -152,9 +154,9 @@ public final class Verification {
         @Override
         public List<Copies> page(ContainerRef container, String owner, int index) throws ObjectStoreException {
             if (revert.isPresent() && owner.isEmpty()) {
- directory.awaitCurrent(container);
-}
- return directory.reverse().on(disks.keySet(), container, owner, index, Job.PAGE);
+                directory.awaitCurrent(container);
+            }
+            return directory.reverse().on(disks.keySet(), container, owner, index, Job.PAGE);
         }
 
         @Override

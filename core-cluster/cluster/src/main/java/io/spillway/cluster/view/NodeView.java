@@ -115,8 +115,8 @@ public final class NodeView implements ClusterView {
         return Stream.of(
                 standstill.or(directory::standstillElsewhere).stream().map(stands -> report("the directory", stands)),
                 stoppedGroups(), stoppedWrites().stream(),
- conscience.volumes().stream().map(volume -> volume.node()).distinct()
- .flatMap(node -> NodeGeneration.report(directory, node).stream()),
+                conscience.volumes().stream().map(volume -> volume.node()).distinct()
+                        .flatMap(node -> NodeGeneration.report(directory, node).stream()),
                 directory.wrongClock().stream().map(wrong -> report("the clock", wrong)),
                 directory.namespaceDamages().stream().map(damage -> report("the directory", damage)),
                 Verification.damage(directory).entrySet().stream()

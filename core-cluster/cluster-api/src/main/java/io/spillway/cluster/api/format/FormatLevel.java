@@ -12,7 +12,10 @@ public enum FormatLevel {
     V24(24),
     /** Fenced state writes, admin keys in the directory, settings at the second site, and inline objects in backups. */
     V25(25),
-    /** A history in commit order and at both sites, with notes on waves, wrong clocks and destroyed versions. */
+    /**
+     * Timelines that reveal a clone or a revert, and a history in commit order and at both sites, with notes on waves,
+     * wrong clocks and destroyed versions.
+     */
     V26(26);
 
     /** Of data and peers that name no level. */

@@ -58,9 +58,6 @@ public interface ChunkDirectory extends SharedState, ContainerEntries, VersionRo
     /** Makes the next reads of a bucket include everything that was acknowledged before. */
     void awaitCurrent(ContainerRef bucket) throws ObjectStoreException.Unavailable;
 
-    /** Makes the next reads of settings include everything that was acknowledged before. */
-    void awaitCurrent() throws ObjectStoreException.Unavailable;
-
     ContainerRows.WriteState write(ContainerRef container, WriteId write) throws ObjectStoreException;
 
     List<BucketUsage> usages();
