@@ -22,7 +22,8 @@ import io.spillway.transfer.bucket.Tiering;
 
 /** The policies and the tiering engine, as imports use them. */
 public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, TieringEngine engine,
-        Transitions transitions, ContainerEntries containers, Supplier<Capacity> disks, Clock clock) implements Tiering {
+        Transitions transitions, ContainerEntries containers, Supplier<Capacity> disks,
+        Clock clock) implements Tiering {
     @Override
     public List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException {
         List<PolicyVersion> governing = new ArrayList<>();

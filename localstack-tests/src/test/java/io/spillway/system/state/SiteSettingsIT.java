@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.command.CommandProcess;
 import org.junit.jupiter.api.Test;
@@ -39,15 +38,19 @@ class SiteSettingsIT extends SiteScenario {
         a.cli.done("policy run archive --wait");
         a.pair(b, "*");
         a.cli.done("recall exempt/old --stay forever --wait");
-        a.apply("legal", "held", "hold: {}");
+        a.apply("legal", "held", "hold: {}", "protect: { history: 7d }");
         a.cli.done("policy pause s3-lifecycle");
         saved.forEach(bucket -> expire(s3, bucket));
         a.cli.done("policy pause s3-lifecycle:paused");
         assertThat(a.cli.run("policy resume s3-lifecycle").out()).contains("still paused: bucket paused");
         a.cli.done("policy run s3-lifecycle --wait");
         a.cli.done("expired restore undeleted old");
+        a.sync();
+        Instant beforeTheMistake = Instant.now();
+        put(s3, "held", "old", "a mistake");
 
         b.cli.done("site promote --yes");
+        b.cli.done("bucket rollback held --yes --wait --to", beforeTheMistake);
         S3Client promoted = b.s3();
         expire(promoted, "unsaved");
         b.cli.done("policy run s3-lifecycle --wait");

@@ -78,7 +78,8 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
         var journal = new IntentJournal(directory.transitions(), failpoints, tools.random(), clock, clients, notices);
         var packer = new Packer(node.cluster(), directory.candidates(), directory.metachunks(),
                 ports.store().objects(), ports.store().chunks(), clock, node.scratch().resolve("moves"));
-        var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), peers, ports.store().pool(), clock);
+        var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), peers,
+                ports.store().pool(), clock);
         var restores = new ArchiveRestores(ports.targets(), alarms, clock, directory.texts());
         var context = new MoveContext(journal, packer,
                 new Attempts(node.cluster(), node.turn(), clock, tools.random()), gate, clients,

@@ -103,7 +103,8 @@ public final class TieringEngine implements AutoCloseable {
         var rows = ports.directory();
         this.protector = new Protector(new ProtectionPorts(rows.history(), rows.queue(), rows.candidates(),
                 ports.led().candidates(), rows.transitions(), rows.backups(), rows.texts(), rows.levels(),
-                ports.store().chunks(), ports.store().pool(), ports.targets(), ports.policies(), ports.node().turn(), parts.journal(),
+                ports.store().chunks(), ports.store().pool(), ports.targets(), ports.policies(), ports.node().turn(),
+                parts.journal(),
                 parts.backups(), parts.locks(), parts.breaker(), parts.alarms(), tools.clock(), wake::release,
                 parts.readability()),
                 transitions::start);

@@ -28,7 +28,8 @@ import io.spillway.tier.target.Targets;
  * @param led lists only the buckets that this node works on
  */
 public record ProtectionPorts(History history, ProtectionQueue queue, Candidates candidates, Candidates led,
-        Transitions transitions, ContainerBackups recorded, KeptTexts texts, FormatLevels levels, LocalChunks chunks, LocalPool pool,
+        Transitions transitions, ContainerBackups recorded, KeptTexts texts, FormatLevels levels, LocalChunks chunks,
+        LocalPool pool,
         Targets targets, PolicyVersions policies, Leadership turn, IntentJournal journal, BackupMaker backups,
         HistoryLocks locks, TargetCircuitBreaker breaker, AlarmBook alarms, Clock clock, Runnable wake,
         Readability readability) {}

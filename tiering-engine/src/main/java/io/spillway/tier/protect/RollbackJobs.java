@@ -216,7 +216,8 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     /** Returns whether another page follows. */
-    private boolean page(JobRun<Rollback> run, Rollback.Selection selection, Differences pages, RollbackCheck check, RollbackCommits commits)
+    private boolean page(JobRun<Rollback> run, Rollback.Selection selection, Differences pages, RollbackCheck check,
+            RollbackCommits commits)
             throws ObjectStoreException, JobRefusedException, InterruptedException {
         ContainerRef bucket = selection.container();
         requireReach(bucket, selection.bucket(), selection.moment());

@@ -45,7 +45,8 @@ public final class PolicyGate implements CommitGate {
     /** Requests that are paused: as many as people have made and not let go on. */
     private volatile Set<String> held = Set.of();
 
-    public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Peers peers, LocalPool pool, Clock clock) {
+    public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Peers peers, LocalPool pool,
+            Clock clock) {
         this.peers = peers;
         this.targets = targets;
         this.versions = versions;

@@ -128,5 +128,4 @@ class HistoryOrderTest extends ProtectedScenario {
         assertThat(node.read("k")).isEqualTo(bytes(2, 10));
     }
 
-    
 }

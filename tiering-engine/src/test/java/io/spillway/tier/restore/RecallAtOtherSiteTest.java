@@ -43,7 +43,8 @@ class RecallAtOtherSiteTest extends RestoreScenario {
             WriteId write = stream.arrival(bucket, stat.version()).write();
             var arrived = new Arrived(stat.version(), write, arriving.waiting(bucket, write).stream().toList());
             stream.take(bucket, new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
-                    Optional.empty(), List.of(recalled), Optional.empty(), Optional.empty(), Optional.empty()), List.of(arrived));
+                    Optional.empty(), List.of(recalled), Optional.empty(), Optional.empty(), Optional.empty()),
+                    List.of(arrived));
             stream.startWriting(bucket, 3, Optional.of(Section.SITE));
             assertThat(node.candidate("k").tieredTo()).isEmpty();
             var _ = node.engine().backUp("cold", _ -> {});

@@ -192,7 +192,8 @@ final class ContainerSchema {
 
     private static List<String> level25() {
         return Stream.of(List.of(ProtectionRow.SCHEMA), HistoryLog.SCHEMA, List.of(HistoryBatches.SCHEMA),
-                UnprotectedTable.SCHEMA, List.of(ReadTable.SCHEMA), BackupJournal.stop()).flatMap(List::stream).toList();
+                UnprotectedTable.SCHEMA, List.of(ReadTable.SCHEMA), BackupJournal.stop()).flatMap(List::stream)
+                .toList();
     }
 
     private static List<String> level26() {

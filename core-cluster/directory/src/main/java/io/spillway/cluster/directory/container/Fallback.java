@@ -46,8 +46,10 @@ final class Fallback {
             return Optional.empty();
         }
         // A backup that a fast clock has dated proves only the changes that were logged before that clock went wrong.
-        long covered = made.isAfter(now) ? HistoryLog.lastTimeUpTo(tx.file(), now.toEpochMilli())
-                .orElse(protection.since() <= now.toEpochMilli() ? protection.since() : 0) : made.toEpochMilli();
+        long covered = made.isAfter(now)
+                ? HistoryLog.lastTimeUpTo(tx.file(), now.toEpochMilli())
+                        .orElse(protection.since() <= now.toEpochMilli() ? protection.since() : 0)
+                : made.toEpochMilli();
         long point = Math.min(covered, UnprotectedTable.oldest(tx.file()).orElse(Long.MAX_VALUE) - 1);
         protection.published(null, null).store(tx);
         var fallback = new Fallback(tx, volumes);

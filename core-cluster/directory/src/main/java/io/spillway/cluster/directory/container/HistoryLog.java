@@ -38,7 +38,7 @@ final class HistoryLog {
                       deletes INTEGER NOT NULL, PRIMARY KEY (minute, origin)) STRICT, WITHOUT ROWID""");
     /** Who makes the changes of a rollback. They are logged even while the history is off, so that it can be undone. */
     static final Origin ROLLBACK = new Origin(History.ROLLBACK, Origin.Way.RULE);
-    
+
     /** More than a second of writes adds. */
     private static final long TRIMMED_AT_ONCE = 20_000;
     /** More than lie between the two halves of a rename, which one command logs. */

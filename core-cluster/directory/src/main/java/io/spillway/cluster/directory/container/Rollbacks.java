@@ -71,7 +71,9 @@ final class Rollbacks {
         for (HistoryCommand.RollBack.Key key : command.keys()) {
             KeyAsOf state = KeyAsOf.of(tx.file(), key.key(), moment, logged);
             state.action(row -> row.value().lock().holds(tx))
-                    .map(action -> logged || !HistoryNotes.exist(tx) ? action : VersionGaps.guard(tx, state, action, moment))
+                    .map(action -> logged || !HistoryNotes.exist(tx)
+                            ? action
+                            : VersionGaps.guard(tx, state, action, moment))
                     .map(action -> state.position() > command.position() ? Action.SKIPPED : action)
                     .ifPresent(action -> {
                         if (action != Action.SKIPPED && action != Action.GONE) {

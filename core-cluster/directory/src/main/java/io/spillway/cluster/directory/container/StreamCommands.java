@@ -161,7 +161,8 @@ final class StreamCommands {
             case Item.Gone _ -> remove(held);
             case Item.Marker marker -> {
                 if (held.filter(row -> row.version().equals(marker.version())).isEmpty() && remove(held)) {
-                    if (!HistoryNotes.exist(tx) || ExpiredTable.takeBack(tx, marker.key(), marker.version()).isEmpty()) {
+                    if (!HistoryNotes.exist(tx)
+                            || ExpiredTable.takeBack(tx, marker.key(), marker.version()).isEmpty()) {
                         FormerTable.arrive(tx, marker);
                     }
                     changed.add(marker.key());

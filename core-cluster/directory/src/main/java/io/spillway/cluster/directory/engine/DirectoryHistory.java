@@ -14,7 +14,6 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.cluster.api.transition.Candidates.Changed;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.ClockFault;
 import io.spillway.cluster.directory.HistoryCommand;

@@ -24,7 +24,8 @@ class ContainerFileDocumentTest {
                         .concat(ContainerSchema.FORMAT.schema().stream(),
                                 ContainerSchema.FORMAT.migrations().stream()
                                         .flatMap(migration -> migration.statements().stream()))
-                        .filter(statement -> !statement.startsWith("DROP TRIGGER") && !BackupJournal.stop().contains(statement))
+                        .filter(statement -> !statement.startsWith("DROP TRIGGER")
+                                && !BackupJournal.stop().contains(statement))
                         .map(ContainerFileDocumentTest::spaced).toList());
         assertThat(text).contains("0x%08X".formatted(ContainerSchema.FORMAT.applicationId()),
                 "Format " + ContainerSchema.FORMAT.newest());
