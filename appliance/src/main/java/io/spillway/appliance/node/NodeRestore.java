@@ -241,7 +241,7 @@ public final class NodeRestore {
             files.dropAccessAndWork();
         }
         var rebuilder = new MigratingRebuild(files, identity.cluster(), clock);
-        var restore = new Restore(targets.named(), () -> targets.openers(files.targets()), data.resolve(SCRATCH),
+        var restore = new Restore(targets.named(), () -> targets.openers(files.targets()), data.resolve(SCRATCH), clock,
                 progress);
         try (LostObjectList lost = new LostObjectList(data.resolve(LostObjectList.NAME));
                 var moved = new MovedChunks(volumes, data.resolve(SCRATCH).resolve("chunks.db"))) {

@@ -167,6 +167,15 @@ final class BackupSources {
                 .filter(this::isInTime).toList();
     }
 
+    /** Returns, for each bucket, the backup that follows the chosen one, if a fast clock has dated it. */
+    List<Found> misdated(ClusterId cluster, Instant now) {
+        return all().stream().flatMap(target -> target.of(cluster).containers().keySet().stream()).distinct()
+                .flatMap(
+                        bucket -> newestFirst(target -> target.of(cluster).containers().getOrDefault(bucket, List.of()))
+                                .stream().takeWhile(backup -> !isInTime(backup)).reduce((_, older) -> older).stream())
+                .filter(backup -> backup.copy().name().isMisdated(now)).toList();
+    }
+
     private boolean isInTime(Found backup) {
         return !backup.copy().name().made().isAfter(asOf);
     }

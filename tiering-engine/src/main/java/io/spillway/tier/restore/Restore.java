@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -40,6 +41,7 @@ public final class Restore {
     private final KnownTargets known;
     private final Path scratch;
     private final Progress progress;
+    private final InstantSource clock;
     private final Set<UnusableCopy> unusable = new LinkedHashSet<>();
     private final List<ContainerRef> notBrought = new ArrayList<>();
 
@@ -87,7 +89,8 @@ public final class Restore {
      * @param named the target that the operator has described
      * @param scratch a directory of our own, beside the one that is made
      */
-    public Restore(Source named, KnownTargets known, Path scratch, Progress progress) {
+    public Restore(Source named, KnownTargets known, Path scratch, InstantSource clock, Progress progress) {
+        this.clock = clock;
         this.named = named;
         this.known = known;
         this.progress = progress;
@@ -164,6 +167,12 @@ public final class Restore {
                 .filter(from -> named.plain() == PlainBackups.REFUSED && from.source().plain() == PlainBackups.TRUSTED)
                 .map(Opened::name);
         takeContainers(sources, cluster, rebuild, mode);
+        for (Found skipped : sources.misdated(cluster, clock.instant())) {
+            unusable.add(new UnusableCopy(skipped.target().name(), skipped.copy().toString(),
+                    "a fast clock dated it " + skipped.copy().name().made() + ", so it may hold writes from before "
+                            + asOf + "; to include them, restore without --as-of",
+                    /* shredded= */ false));
+        }
         List<ClusterId> formerOwners = mode == Mode.FORMER_OWNER ? List.of() : sources.formerOwners(cluster);
         for (ClusterId former : formerOwners) {
             inherit(sources, former, rebuild);

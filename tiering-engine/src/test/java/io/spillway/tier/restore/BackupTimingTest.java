@@ -104,4 +104,17 @@ class BackupTimingTest extends ProtectedScenario {
 
         assertThat(restore().protection().orElseThrow().recoveryPoint().orElseThrow()).isBefore(beforeTheLostWrite);
     }
+
+    @Test
+    void aRestoreAsOfAMomentNamesTheMisdatedBackupThatItSkips() throws Exception {
+        backUpAYearAhead();
+        node.close();
+        RestoreReport report = LostNode.of(folder, clock).restoreAsOf(now());
+        node = open();
+
+        assertThat(report.unusable()).singleElement().satisfies(copy -> {
+            assertThat(copy.target()).isEqualTo("cold");
+            assertThat(copy.reason()).contains("a fast clock dated it", "without --as-of");
+        });
+    }
 }

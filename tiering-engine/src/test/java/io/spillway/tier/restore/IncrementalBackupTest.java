@@ -85,7 +85,7 @@ class IncrementalBackupTest extends RestoreScenario {
             var target = new Target("cold", "COLD", node.cloud(), () -> {}, new TestKeys(), Compression.off());
             var restore = new Restore(
                     new Restore.Source(target, TargetOwnership.of(node.cloud()), Restore.PlainBackups.TRUSTED, false),
-                    Map::of, folder.resolve("view/scratch"), (_, _) -> assertThatCode(() -> {
+                    Map::of, folder.resolve("view/scratch"), clock, (_, _) -> assertThatCode(() -> {
                         node.put("second", new byte[0]);
                         backUp(node);
                     }).doesNotThrowAnyException());

@@ -3,10 +3,12 @@ package io.spillway.tier.restore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -68,7 +70,17 @@ final class LostNode {
         }
     }
 
+    RestoreReport restoreAsOf(Instant moment) throws Exception {
+        try (CloudStore cloud = TestNode.cloud(folder)) {
+            return restore(cloud, "cold", Optional.of(moment));
+        }
+    }
+
     RestoreReport restore(CloudStore cloud, String name) throws Exception {
+        return restore(cloud, name, Optional.empty());
+    }
+
+    private RestoreReport restore(CloudStore cloud, String name, Optional<Instant> asOf) throws Exception {
         lost.clear();
         var rebuild = DirectoryRebuilder.begin(
                 new DirectoryRebuilder.Settings(TestNode.directory(folder), volumes(),
@@ -76,10 +88,11 @@ final class LostNode {
                         new DirectoryRebuilder.Secrets.Dropped()),
                 clock);
         var target = new Target(name, "COLD", cloud, () -> cloud.inspect(), new TestKeys(), Compression.off());
-        return new Restore(new Restore.Source(target, TargetOwnership.of(cloud), Restore.PlainBackups.TRUSTED, false),
+        var restore = new Restore(
+                new Restore.Source(target, TargetOwnership.of(cloud), Restore.PlainBackups.TRUSTED, false),
                 Map::of, folder.resolve("scratch"),
-                (_, _) -> {}).run(rebuild,
-                        lost::add);
+                clock, (_, _) -> {});
+        return asOf.isPresent() ? restore.readOnly(asOf.get(), rebuild, lost::add) : restore.run(rebuild, lost::add);
     }
 
     /** What the last restore could not bring the bytes of. */
