@@ -24,7 +24,7 @@ record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs p
     /** A protecting target is checked hourly: its owner, and listings of open uploads, backups, settings and keys. */
     void startBackupChecks(int backups) {
         Traffic daily = Traffic.asking((settings.heartbeat().isPresent() ? 5 : 4) + Math.floorDiv(backups, PAGE), 1)
-                .times((double) DAY.toHours());
+                .times((double) DAY.dividedBy(settings.checkEvery()));
         log.add(target.name(), Purpose.AUDITS, agenda.now(), daily);
         agenda.every(DAY, _ -> log.add(target.name(), Purpose.AUDITS, agenda.now(), daily));
     }
@@ -59,6 +59,8 @@ record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs p
 
     /** Reads whole packs as far as the budget goes, and samples the others and those of the last day. Archives are not read. */
     private void audit(double times) {
+ // An audit checks the backups too.
+ log.add(target.name(), Purpose.AUDITS, agenda.now(), Traffic.asking(4, 1).times(times));
         List<Packs.Pack> all = packs.in(target.name()).toList();
         double pages = pages();
         double left = settings.auditRequests()

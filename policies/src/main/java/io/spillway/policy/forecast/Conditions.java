@@ -58,10 +58,11 @@ public record Conditions(Optional<Policy> pressed, Map<Budget.Limit, Double> spe
      * @param watchEvery between two health checks of a target
      * @param inlineBytes the size up to which an object's data is part of its bucket's backup
      * @param heartbeat between two steps of an idle target's timeline; empty for an engine without timelines
+     * @param checkEvery between two checks of the backups in a protecting target
      */
     public record Upkeep(Duration releaseGrace, Duration undelete, Duration garbageGrace, Duration dead,
             Duration backupEvery, Duration watchEvery, Duration auditEvery, long auditRequests, long auditBytes,
-            long inlineBytes, Optional<Duration> heartbeat) {}
+            long inlineBytes, Optional<Duration> heartbeat, Duration checkEvery) {}
 
     Duration delay(Function<Upkeep, Duration> setting) {
         return upkeep.map(setting).orElse(Duration.ZERO);

@@ -60,7 +60,7 @@ class ProtectionCostTest {
         assertThat(bill.total().staying()).isEmpty();
         assertThat(bill.protection()).satisfiesExactly(
                 storage -> assertThat(storage).contains("1,000 objects (1000.0 GiB)", "$23 for storage"),
-                rounds -> assertThat(rounds).contains("345,600 requests a month, or 0.93 USD", "not known"),
+                rounds -> assertThat(rounds).contains("475,200 requests a month, or 1.58 USD", "not known"),
                 history -> assertThat(history).contains("disks for 1 day", "0.0054 USD", "not known"));
     }
 

@@ -145,6 +145,13 @@ public final class BackupCheck implements AutoCloseable {
         }
     }
 
+    /** Waits for the checks that have started. */
+    public void awaitRunning() throws InterruptedException {
+        for (Thread thread : checkers.values().stream().flatMap(checker -> checker.thread.stream()).toList()) {
+            thread.join();
+        }
+    }
+
     /** Checks in this thread, by listings alone. The scheduled backups compare checksums every day. */
     public void list(Target target) throws ObjectStoreException, CloudException {
         Set<String> suspects = verdict(target).damaged;

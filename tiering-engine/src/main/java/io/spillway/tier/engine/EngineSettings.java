@@ -6,6 +6,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.policy.forecast.Conditions;
 import io.spillway.tier.audit.AuditSettings;
+import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.collect.CollectSettings;
 import io.spillway.tier.move.MoveSettings;
 import io.spillway.tier.target.TargetWatch;
@@ -44,6 +45,6 @@ public record EngineSettings(int parallelMoves, long besideClients, boolean adap
     public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes) {
         return new Conditions.Upkeep(move.releaseGrace(), Expiry.KEPT, collect.grace(), move.packs().dead(),
                 backupEvery, TargetWatch.EVERY,
-                audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT));
+                audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT), BackupCheck.EVERY);
     }
 }

@@ -127,7 +127,7 @@ public final class TieringEngine implements AutoCloseable {
                 PeriodicTask.of("tiering-restores", interval, onLeader(this::checkRestores).onlyIf(this::isOurTurn)),
                 PeriodicTask.of("tiering-groups", Duration.ofSeconds(1), engines::coordinate),
                 PeriodicTask.of("protection", Duration.ofSeconds(1), protector::look),
-                PeriodicTask.of("backup-checks", Duration.ofSeconds(5), this::checkBackups),
+                PeriodicTask.of("backup-checks", Duration.ofSeconds(5), this::startBackupChecks),
                 PeriodicTask.of("protection-jobs", interval,
                         onLeader(protector.copies()::look).onlyIf(this::isOurTurn)),
                 PeriodicTask.of("tiering-copies", interval, onLeader(parts.copies()::lookAgain)),
@@ -431,8 +431,13 @@ public final class TieringEngine implements AutoCloseable {
         return parts.restores();
     }
 
-    /** Starts the checks of backups that are due. */
-    public void checkBackups() {
+    /** Makes the checks of backups that are due, and waits for them. */
+    public void checkBackups() throws InterruptedException {
+        startBackupChecks();
+        parts.backupCheck().awaitRunning();
+    }
+
+    private void startBackupChecks() {
         if (isOurTurn()) {
             parts.backupCheck().startDue(ports.policies().inForce().stream()
                     .flatMap(version -> version.policy().protect().target().stream()).collect(Collectors.toSet()));

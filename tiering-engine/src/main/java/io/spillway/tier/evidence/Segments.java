@@ -12,8 +12,6 @@ import java.util.Set;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.LargeObjects;
-import io.spillway.cluster.api.object.LargeObjects.Segment;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -22,6 +20,8 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.LargeObjects;
+import io.spillway.cluster.api.transition.LargeObjects.Segment;
 import io.spillway.policy.predicate.Predicate;
 
 /** Finds the objects that hold the content of Swift large objects. Clients usually keep them in another bucket. */

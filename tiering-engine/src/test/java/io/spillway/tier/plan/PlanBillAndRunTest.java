@@ -209,7 +209,7 @@ class PlanBillAndRunTest {
                         Optional.of(new Conditions.Upkeep(TestNode.RELEASE_GRACE, Expiry.KEPT, TestNode.GARBAGE_GRACE,
                                 TestNode.DEAD,
                                 DAY.multipliedBy(BACKUP_DAYS), DAY, AUDITS.every(), AUDITS.requests(), AUDITS.bytes(),
-                                8 << 10, Optional.empty()))));
+                                8 << 10, Optional.empty(), DAY))));
     }
 
     /** Does what the appliance's schedulers do, and returns how many bytes each rule has moved or deleted. */
@@ -228,6 +228,7 @@ class PlanBillAndRunTest {
                 policy.targets().forEach(target -> node.engine().backUp(target, _ -> {}));
             }
             node.engine().lookAtTargets();
+ node.engine().checkBackups();
             node.engine().auditor().look();
             Instant opens = morning.plusSeconds(
                     Duration.between(morning, policy.window().opens(morning)).toSeconds() % DAY.toSeconds());

@@ -192,7 +192,7 @@ class EvidenceTest extends ProtectedScenario {
 
         node.engine().checkBackups();
 
-        JobContract.await(() -> claim().recoveryPoint().isPresent());
+        assertThat(claim().recoveryPoint()).contains(Instant.MAX);
         assertRestores();
     }
 

@@ -1,4 +1,4 @@
-package io.spillway.cluster.api.object;
+package io.spillway.cluster.api.transition;
 
 import java.util.List;
 import java.util.Optional;
@@ -6,7 +6,9 @@ import java.util.Optional;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.ObjectStoreException;
 
 /** Resolves the manifests of Swift large objects, whose content is in other objects. */
 public interface LargeObjects {
