@@ -59,8 +59,8 @@ record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs p
 
     /** Reads whole packs as far as the budget goes, and samples the others and those of the last day. Archives are not read. */
     private void audit(double times) {
- // An audit checks the backups too.
- log.add(target.name(), Purpose.AUDITS, agenda.now(), Traffic.asking(4, 1).times(times));
+        // An audit checks the backups too.
+        log.add(target.name(), Purpose.AUDITS, agenda.now(), Traffic.asking(4, 1).times(times));
         List<Packs.Pack> all = packs.in(target.name()).toList();
         double pages = pages();
         double left = settings.auditRequests()

@@ -107,7 +107,8 @@ class PrognosisTest {
         Duration month = Duration.ofDays(30);
         Bill bill = bill(MOVE, 1, FAST, Instant.MIN,
                 Optional.of(new Conditions.Upkeep(Duration.ofHours(1), week, week, month,
-                        Duration.ofDays(1), Duration.ofMinutes(5), month, 100_000, 0, 0, Optional.empty(), Duration.ofHours(1))));
+                        Duration.ofDays(1), Duration.ofMinutes(5), month, 100_000, 0, 0, Optional.empty(),
+                        Duration.ofHours(1))));
 
         assertThat(bill.total().requests()).isCloseTo(365L * (288 + 144 * 6 + 7), Offset.offset(100L));
         assertThat(caveats(bill)).contains("even while all buckets are idle");

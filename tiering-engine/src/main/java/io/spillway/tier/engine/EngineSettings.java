@@ -45,6 +45,7 @@ public record EngineSettings(int parallelMoves, long besideClients, boolean adap
     public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes) {
         return new Conditions.Upkeep(move.releaseGrace(), Expiry.KEPT, collect.grace(), move.packs().dead(),
                 backupEvery, TargetWatch.EVERY,
-                audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT), BackupCheck.EVERY);
+                audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT),
+                BackupCheck.EVERY);
     }
 }

@@ -122,7 +122,7 @@ public final class Claims {
         Claim all = own.withdraw(found.incomplete());
         for (Map.Entry<ContainerEntry, Generation> example : found.examples().entrySet()) {
             ContainerEntry home = example.getKey();
- if (visited.add(home.ref())) {
+            if (visited.add(home.ref())) {
                 Claim other = of(home, visited);
                 all = all.and(other).withdraw(other.withdrawn.map(why -> "the segments of large objects such as "
                         + Shell.quote(example.getValue().key().value()) + " are in bucket " + home.name().local()

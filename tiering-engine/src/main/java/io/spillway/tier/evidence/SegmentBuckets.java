@@ -24,12 +24,12 @@ final class SegmentBuckets {
     private static final Duration TIME_SLICE = Duration.ofSeconds(2);
 
     /** Clients choose the names in a manifest. */
- private static final int MAX_CONTAINERS = 1000;
+    private static final int MAX_CONTAINERS = 1000;
 
- private final Segments segments;
+    private final Segments segments;
     private final ContainerEntry bucket;
     /** One manifest for each container. They go by name, since a container may be created after its manifest. */
- private final Map<String, Generation> examples = new LinkedHashMap<>();
+    private final Map<String, Generation> examples = new LinkedHashMap<>();
     private Optional<Instant> since = Optional.empty();
     private Optional<ObjectKey> cursor = Optional.empty();
     private Instant passBegun = Instant.EPOCH;
@@ -49,7 +49,8 @@ final class SegmentBuckets {
         Optional<String> incomplete = now == position ? Optional.empty() : scan(now, readability);
         Map<ContainerEntry, Generation> homes = new LinkedHashMap<>();
         for (Map.Entry<String, Generation> example : examples.entrySet()) {
-            segments.bucketOf(bucket.account(), example.getKey()).ifPresent(home -> homes.put(home, example.getValue()));
+            segments.bucketOf(bucket.account(), example.getKey())
+                    .ifPresent(home -> homes.put(home, example.getValue()));
         }
         return new Found(homes, incomplete);
     }
@@ -69,9 +70,10 @@ final class SegmentBuckets {
                     return Optional.of("the segments of its large objects are still being located");
                 }
                 if (examples.size() > MAX_CONTAINERS) {
- return Optional.of("its large objects have segments in more than " + MAX_CONTAINERS + " containers");
- }
- try {
+                    return Optional
+                            .of("its large objects have segments in more than " + MAX_CONTAINERS + " containers");
+                }
+                try {
                     segments.named(bucket, version).forEach(segment -> examples.put(segment.container(), version));
                 } catch (ObjectStoreException e) {
                     // A manifest that is lost itself is counted as such.

@@ -184,10 +184,12 @@ class TargetAuditTest extends EngineScenario {
 
     private List<Version> lost() throws Exception {
         return new LostVersions(node.engine().readability()).page(Optional.empty()).versions().stream()
- .map(lost -> new RemoteObjects.Version(lost.version().key(), lost.version().version(), lost.version().length(),
- lost.loss().target().orElseThrow(), new RemoteObjects.Doubt(
- RemoteObjects.Cause.valueOf(lost.loss().kind().name()), lost.loss().since().orElseThrow())))
- .toList();
+                .map(lost -> new RemoteObjects.Version(lost.version().key(), lost.version().version(),
+                        lost.version().length(),
+                        lost.loss().target().orElseThrow(), new RemoteObjects.Doubt(
+                                RemoteObjects.Cause.valueOf(lost.loss().kind().name()),
+                                lost.loss().since().orElseThrow())))
+                .toList();
     }
 
     private List<Alarm> alarms() {

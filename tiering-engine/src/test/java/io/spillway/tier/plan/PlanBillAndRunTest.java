@@ -228,7 +228,7 @@ class PlanBillAndRunTest {
                 policy.targets().forEach(target -> node.engine().backUp(target, _ -> {}));
             }
             node.engine().lookAtTargets();
- node.engine().checkBackups();
+            node.engine().checkBackups();
             node.engine().auditor().look();
             Instant opens = morning.plusSeconds(
                     Duration.between(morning, policy.window().opens(morning)).toSeconds() % DAY.toSeconds());

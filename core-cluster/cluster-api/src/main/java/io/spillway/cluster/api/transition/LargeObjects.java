@@ -28,9 +28,9 @@ public interface LargeObjects {
      * @throws ObjectStoreException if the manifest cannot be read
      */
     default List<Segment> segments(AccountName owner, ObjectRef manifest, ObjectAttributes attributes)
- throws ObjectStoreException {
- return List.of();
- }
+            throws ObjectStoreException {
+        return List.of();
+    }
 
     /**
      * One segment of a static large object, or all segments of a dynamic one.

@@ -93,8 +93,6 @@ public interface RemoteObjects {
     /** Keeps what became of proofs. A note of an object that is gone changes nothing. */
     void note(ContainerRef container, List<Note> notes) throws ObjectStoreException;
 
-    
-
     /**
      * One that versions point to, or that a note of garbage keeps.
      *

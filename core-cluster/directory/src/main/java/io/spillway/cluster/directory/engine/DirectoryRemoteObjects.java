@@ -77,8 +77,6 @@ final class DirectoryRemoteObjects implements RemoteObjects {
         }
     }
 
-    
-
     @Override
     public OptionalLong lastChangeIfLocking(ContainerRef container) throws ObjectStoreException {
         return router.setting(container, ContainerSettings::locking).isPresent()
