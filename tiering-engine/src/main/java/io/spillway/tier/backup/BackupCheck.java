@@ -131,7 +131,7 @@ public final class BackupCheck implements AutoCloseable {
     /** Starts the checks that are due. Each has its own thread, since a target may hang. */
     public void startDue(Set<String> protecting) {
         List<String> names = targets.names();
-        for (String name : checkers.keySet()) {
+        for (String name : List.copyOf(checkers.keySet())) {
             if (!names.contains(name)) {
                 checkers.remove(name);
                 alarms.clear(missingSubject(name));
