@@ -136,9 +136,16 @@ final class DataFaults {
     }
 
     private static void deleteBackups(Deployment on) throws Exception {
+        ClientActions.write(on);
         ProtectionActions.awaitRecoveryPoint(on);
-        Deployment.Target target = on.any(on.targets);
         String pattern = on.any(List.of(".*", ".*/namespace/.*", ".*/[0-9a-f]{64}/.*"));
+        for (Deployment.Target target : on.random.nextBoolean() ? on.targets : List.of(on.any(on.targets))) {
+            deleteBackups(on, target, pattern);
+        }
+        Claims.auditAndCheck(on);
+    }
+
+    private static void deleteBackups(Deployment on, Deployment.Target target, String pattern) throws Exception {
         on.note("delete the backups " + pattern + " in " + target.namespace() + "~" + target.name());
         try (RestoreSource source = open(on, target)) {
             CloudStore store = source.target().store();
@@ -149,7 +156,6 @@ final class DataFaults {
                 }
             }
         }
-        Claims.auditAndCheck(on);
     }
 
     private static void damageBackup(Deployment on) throws Exception {
@@ -173,7 +179,7 @@ final class DataFaults {
         }
         ProtectionActions.awaitRecoveryPoint(on);
         on.synchronise();
-        List<Path> packs = files(List.of(on.any(folders(on))), ".*\\.pack").stream()
+        List<Path> packs = files(folders(on), ".*\\.pack").stream()
                 .filter(_ -> on.random.nextInt(3) > 0).toList();
         boolean complete = true;
         try (var _ = harm(on, packs, harm)) {
