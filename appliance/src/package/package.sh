@@ -27,6 +27,9 @@ install -m 755 "$top/spillway" "$tree/spillway"
 install -m 755 "$sources/mount-helper.sh" "$tree/mount.spillway"
 install -m 644 "$sources"/{spillway,spillway-mount@}.service "$tree"
 install -m 644 "$top"/{README.md,CHANGELOG.md,SECURITY.md,LICENSE} "$tree/doc"
+install -D -m 644 -t "$tree/reader/spillway_reader" "$top"/appliance/reader/spillway_reader/*.py
+install -m 644 "$top/appliance/reader/requirements.txt" "$tree/reader"
+install -m 755 "$top/appliance/reader/spillway-reader.py" "$tree/reader"
 # For jfuse. The LGPL requires both texts.
 install -m 644 "$sources"/licenses/* "$tree/doc"
 cp -r "$top"/docs "$tree/doc"

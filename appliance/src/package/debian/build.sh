@@ -19,7 +19,7 @@ Architecture: $(dpkg --print-architecture)
 Maintainer: Spillway <spillway@localhost>
 Depends: bash, libc6, passwd
 Recommends: libisal2
-Suggests: fuse3
+Suggests: fuse3, python3-cryptography, python3-zstandard
 Installed-Size: $(du -sk "$root/usr" | cut -f1)
 Section: admin
 Priority: optional

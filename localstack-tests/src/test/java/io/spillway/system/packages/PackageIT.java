@@ -64,6 +64,7 @@ class PackageIT {
         assertThat(succeed("stat", "-c", "%U %a", "/var/lib/spillway")).isEqualTo("spillway 700\n");
         assertThat(succeed("spillway", "version")).startsWith("spillway ").contains("data format ");
         assertThat(machine.run("spillway", "demo").output()).contains("the demo comes with the sources");
+        assertShipsReader("/usr/lib/spillway", "/usr/share/doc/spillway");
     }
 
     @Test
@@ -142,9 +143,16 @@ class PackageIT {
     void theArchiveTiers() throws Exception {
         succeed("mkdir", "/opt/spillway");
         succeed("tar", "-C", "/opt/spillway", "--strip-components=1", "-xzf", Artifacts.endingIn(".tar.gz").toString());
+        assertShipsReader("/opt/spillway", "/opt/spillway/doc");
         serve(bucket -> tier(bucket, "export PATH=/opt/spillway:$PATH SPILLWAY_DATA=/var/lib/spillway\n"),
                 "/opt/spillway/spillway", "serve", "--data", "/var/lib/spillway", "--s3", "127.0.0.1:0", "--admin",
                 "127.0.0.1:0");
+    }
+
+    private void assertShipsReader(String program, String documents) throws Exception {
+        succeed("test", "-x", program + "/reader/spillway-reader.py");
+        succeed("ls", program + "/reader/requirements.txt", program + "/reader/spillway_reader/cli.py",
+                documents + "/docs/reader.md", documents + "/docs/formats/remote-pack.md");
     }
 
     private void tier(Bucket bucket, String profile) throws Exception {

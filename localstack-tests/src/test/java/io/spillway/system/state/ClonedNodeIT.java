@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import io.spillway.system.appliance.ApplianceCredentials;
@@ -14,6 +15,7 @@ import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Snapshots;
 import io.spillway.system.command.CommandProcess;
 import io.spillway.system.function.CommandLine;
+import io.spillway.system.python.PythonTool;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +102,15 @@ class ClonedNodeIT {
                         folder.resolve("production/master.key"))).toArray());
     }
 
+    private String listWithReader(int exitCode, String... options) throws Exception {
+        var command = Stream.of("../appliance/reader/spillway-reader.py", "list", "docs", "--target",
+                folder.resolve("cold").toString());
+        PythonTool.Run listing = PythonTool.installed("reader", "/reader/requirements.lock")
+                .run(Stream.concat(command, Stream.of(options)).toList(), Map.of());
+        assertThat(listing.code()).as(listing.output()).isEqualTo(exitCode);
+        return listing.output();
+    }
+
     @Test
     void aCloneLeavesTheTargetAloneAndCanBecomeASeparateAppliance() throws Exception {
         try (Node production = new Node("production")) {
@@ -148,6 +159,9 @@ class ClonedNodeIT {
         CommandProcess undecided = restore("undecided");
         assertThat(undecided.code()).isOne();
         assertThat(undecided.err()).contains("--branch", "epoch-1:", "current:");
+        assertThat(listWithReader(1)).contains("--branch", "epoch-1", "current");
+        assertThat(listWithReader(0, "--branch=epoch-1")).contains("\tlater").doesNotContain("\town");
+        assertThat(listWithReader(0, "--branch=current")).contains("\town").doesNotContain("\tlater");
         assertThat(restore("view", "--read-only", "--branch", "current").out()).contains("leaves out branch epoch-1");
         try (Node view = new Node("view")) {
             view.assertHolds("early", "own");
