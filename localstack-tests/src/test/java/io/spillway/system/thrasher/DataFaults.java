@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -179,10 +180,13 @@ final class DataFaults {
         }
         ProtectionActions.awaitRecoveryPoint(on);
         on.synchronise();
-        List<Path> packs = files(folders(on), ".*\\.pack").stream()
-                .filter(_ -> on.random.nextInt(3) > 0).toList();
+        List<Path> packs = files(folders(on), ".*\\.pack\\.object");
+        if (folders(on).size() == on.targets.size()) {
+            assertThat(packs).as("the packs in folder targets").isNotEmpty();
+        }
+        Collections.shuffle(packs, on.random);
         boolean complete = true;
-        try (var _ = harm(on, packs, harm)) {
+        try (var _ = harm(on, packs.subList(packs.size() / 3, packs.size()), harm)) {
             boolean clean = Claims.audit(on);
             Claims.check(on);
             for (ModelBucket any : on.atPrimary().toList()) {
