@@ -18,6 +18,7 @@ from .keys import Keyring
 from .target import Target
 
 NAMESPACE = "namespace"
+HEAD_COMPLEMENT = 999_999_999_999
 NAME = re.compile(r"(\d+)-(\d+)-(\d+)\.(?:sqlite|after-(\d+)-(\d+)-(\d+))")
 # These are the values of SQLite's user_version at format levels 23 to 26.
 NAMESPACE_FORMATS = range(10, 14)
@@ -76,29 +77,31 @@ class Branch:
         self._report = report
         timeline = "\n".join(target.names(f"{cluster}/timeline"))
         self._ends = sorted((int(term), int(epoch)) for epoch, term in re.findall(r"branch-(\d+)-(\d+)-", timeline))
+        epoch = max((HEAD_COMPLEMENT - int(head) for head in re.findall(r"head-(\d+)-", timeline)), default=0)
+        self._disputes = re.findall(rf"dispute-{epoch}-(\d+)-(\d+)", timeline)
         self._folders = target.names(f"{cluster}/backups")
         newest: dict[str, int] = {}
         for folder in self._folders:
             for backup in list_backups(target, cluster, folder):
-                branch = self._branch_of(backup)
-                newest[branch] = max(backup.time, newest.get(branch, 0))
+                for branch in self._branches_of(backup):
+                    newest[branch] = max(backup.time, newest.get(branch, 0))
         if not newest:
             raise Unreadable(f"{target.root} holds no backups; download the whole target")
         if self._name not in newest or (name is None and len(newest) > 1):
             choices = ", ".join(f"{branch} (until {format_time(time)})" for branch, time in sorted(newest.items()))
             raise Unreadable(f"choose a branch of backups with --branch: {choices}")
-        if "dispute-" in timeline:
-            report.note("A fenced copy of the appliance has disputed this target. Its later changes are not here.")
 
-    def _branch_of(self, backup: Backup) -> str:
-        return next((f"epoch-{epoch}" for term, epoch in self._ends if backup.term <= term), "current")
+    def _branches_of(self, backup: Backup) -> list[str]:
+        abandoned = [f"epoch-{epoch}" for term, epoch in self._ends if backup.term <= term]
+        fenced = [f"fenced-{number}" for number, time in self._disputes if backup.time <= int(time)]
+        return abandoned[:1] or ["current", *fenced]
 
     def references(self) -> list[str]:
         return [folder for folder in self._folders if folder != NAMESPACE and self.backups(folder)]
 
     def backups(self, reference: str) -> list[Backup]:
         every = list_backups(self._target, self.cluster, reference)
-        return [one for one in every if self._branch_of(one) == self._name]
+        return [one for one in every if self._name in self._branches_of(one)]
 
     def open_newest(self, reference: str, resources: ExitStack) -> tuple[sqlite3.Connection, Backup]:
         """Opens the newest usable backup until the resources are closed. Each newer one is reported as a problem."""

@@ -33,7 +33,7 @@ public final class JobAlarms {
     private final List<JobSource> sources;
     private final AlarmBook alarms;
     private final Clock clock;
-    /** When each listed job was last seen in order, by the subject of its alarm. */
+    /** When each listed job was last seen neither blocked nor failed, by the subject of its alarm. */
     private final Map<String, Instant> lastInOrder = new HashMap<>();
 
     JobAlarms(List<JobSource> sources, AlarmBook alarms, Clock clock) {

@@ -30,7 +30,7 @@ public final class MachineFile implements Timelines.Machine {
 
     public MachineFile(Path data) throws IOException {
         file = data.resolve("machine");
-        digest = UUID.nameUUIDFromBytes((describeFolder(data) + cardAddresses()).getBytes(StandardCharsets.UTF_8))
+        digest = UUID.nameUUIDFromBytes((describeFolder(data) + macAddresses()).getBytes(StandardCharsets.UTF_8))
                 + "\n";
         if (Files.exists(file)) {
             copy = !Files.readString(file, StandardCharsets.ISO_8859_1).equals(digest);
@@ -50,7 +50,7 @@ public final class MachineFile implements Timelines.Machine {
                 + (folder.creationTime().equals(folder.lastModifiedTime()) ? "" : folder.creationTime());
     }
 
-    private static Set<String> cardAddresses() {
+    private static Set<String> macAddresses() {
         Set<String> addresses = new TreeSet<>();
         try (Stream<Path> interfaces = Files.list(NETWORK_INTERFACES)) {
             // Bridges and the interfaces of containers have no device, and get random addresses.

@@ -81,7 +81,7 @@ import org.slf4j.LoggerFactory;
 
 /** One node, open: its volumes, its directory, the object store over both, and the chores that keep them. */
 public final class ClusterNode implements AutoCloseable {
-    /** A revert by less than this is left to the scrub. */
+    /** Only the scrub detects a revert that is shorter than this interval. */
     private static final Duration GENERATION_EVERY = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
     /** A task stops at its next file, which may take this long on a slow disk. */

@@ -189,6 +189,7 @@ class ClonedNodeIT {
                 clone.spillway.done("backup create --to cold");
                 assertThat(clone.alarms()).contains("second writer in target cold");
                 assertThat(restore("undecided").err()).contains("fenced-", "current:");
+ assertThat(listWithReader(1)).contains("fenced-", "current");
 
                 production.spillway.done("target take-over cold --yes");
                 assertThat(clone.spillway.run("backup create --to cold").code()).isNotZero();

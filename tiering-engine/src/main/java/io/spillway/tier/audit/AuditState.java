@@ -95,6 +95,11 @@ final class AuditState {
                 .forEach(figure -> values.put(BEFORE + name(figure), Long.toString(count(figure))));
     }
 
+    /** Returns when the listing under way began; empty if it has had to leave out a bucket. */
+    synchronized Optional<Instant> listingBegan() {
+        return Optional.ofNullable(values.get(LISTING)).map(Instant::parse);
+    }
+
     /** What the last look has spent of requests or bytes; 0 if an audit came after it. */
     synchronized long ofLook(Figure figure) {
         String before = values.get(BEFORE + name(figure));

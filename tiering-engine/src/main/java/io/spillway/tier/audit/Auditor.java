@@ -84,6 +84,12 @@ public final class Auditor {
         return Optional.empty();
     }
 
+    /** Starts a listing of each target whose packs are in doubt. */
+    public void wakeDoubted() {
+        ports.targets().names().stream().filter(name -> ports.backups().packsDoubtedSince(name).isPresent())
+                .forEach(name -> jobs.wake(AuditJobs.id(name)));
+    }
+
     private boolean isPaused(String target) {
         return JobOrder.of(ports.texts(), AuditJobs.id(target)).isPaused();
     }
@@ -196,8 +202,10 @@ public final class Auditor {
             // Whoever asks for it may just have mended the target.
             ports.breaker().retry(target.name());
         }
-        boolean audits = wanted || (told.contains(target.name()) && isDue(state));
+        boolean packsDoubted = ports.backups().packsDoubtedSince(target.name()).isPresent();
+ boolean audits = wanted || (told.contains(target.name()) || packsDoubted) && isDue(state, packsDoubted);
         Set<ContainerRef> doubted = state.doubtful();
+ Instant listingBegan = state.listingBegan().orElse(Instant.MAX);
         Optional<String> waits = audits ? audit(target, state, stopped) : Optional.empty();
         boolean reached = audits && ports.breaker().admits(target);
         List<Trouble> troubles = troubles(target.name(), state,
@@ -215,7 +223,10 @@ public final class Auditor {
             if (waits.isPresent()) {
                 state.waits(waits.get());
             } else {
-                state.end(ports.time().instant());
+                if (packsDoubted) {
+ ports.backups().notePacksListed(target.name(), listingBegan);
+}
+ state.end(ports.time().instant());
                 ports.watch().audited(target.name());
             }
             keep(target, state);
@@ -261,12 +272,12 @@ public final class Auditor {
         return any;
     }
 
-    private boolean isDue(AuditState state) {
+    private boolean isDue(AuditState state, boolean packsDoubted) {
         Instant now = ports.time().instant();
         boolean renewed = state.began().filter(began -> began.plus(settings.every()).isAfter(now)).isEmpty();
         if (renewed) {
             begin(state);
-        } else if (state.isOver() && isListingDue(state, now)) {
+        } else if (state.isOver() && (packsDoubted || isListingDue(state, now))) {
             state.look(now);
         }
         return !state.isOver() && state.count(Figure.REQUESTS) < settings.requests();

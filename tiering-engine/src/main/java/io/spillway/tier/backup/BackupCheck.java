@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +30,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.line.pace.Backoff;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.TargetCircuitBreaker;
@@ -92,6 +94,10 @@ public final class BackupCheck implements AutoCloseable {
                     .filter(_ -> Stream.of(bucket.value(), NAMESPACE, KEYS, ALL).anyMatch(damaged::contains));
         }
 
+        private boolean isDamaged(String folder) {
+            return damaged.contains(folder) || damaged.contains(ALL);
+        }
+
         public Optional<String> problem() {
             return unreachable.or(() -> Optional.of(fault).filter(_ -> !damaged.isEmpty()));
         }
@@ -128,6 +134,26 @@ public final class BackupCheck implements AutoCloseable {
                 last.fault));
     }
 
+    /** Withdraws the claims on a target until its packs are listed, because something else has deleted objects there. */
+    public void doubtPacks(String target) throws ObjectStoreException {
+        texts.keep(doubtRow(target), clock.instant().toString());
+    }
+
+    public Optional<Instant> packsDoubtedSince(String target) {
+        return texts.find(doubtRow(target)).map(Instant::parse);
+    }
+
+    /** Ends the doubt if the listing began after it. A doubt in the future was dated by a wrong clock. */
+    public void notePacksListed(String target, Instant begun) throws ObjectStoreException {
+        if (packsDoubtedSince(target).filter(since -> !since.isAfter(begun) || since.isAfter(clock.instant())).isPresent()) {
+            texts.forget(doubtRow(target));
+        }
+    }
+
+    private static String doubtRow(String target) {
+        return "audit/" + target + " backups/packs-doubted";
+    }
+
     /** Starts the checks that are due. Each has its own thread, since a target may hang. */
     public void startDue(Set<String> protecting) {
         List<String> names = targets.names();
@@ -154,14 +180,13 @@ public final class BackupCheck implements AutoCloseable {
 
     /** Checks in this thread, by listings alone. The scheduled backups compare checksums every day. */
     public void list(Target target) throws ObjectStoreException, CloudException {
-        Set<String> suspects = verdict(target).damaged;
-        checker(target).check(target, folder -> suspects.contains(folder) || suspects.contains(ALL));
+        checker(target).check(target, verdict(target)::isDamaged, () -> {});
     }
 
     /** Checks in this thread, and also compares the checksum of each file. */
     public void audit(Target target) throws ObjectStoreException, CloudException {
         alarms.clear(replacedSubject(target.name()));
-        checker(target).check(target, _ -> true);
+        checker(target).check(target, _ -> true, () -> {});
     }
 
     /** Puts the audit's stored findings into the target, where a restore reads them. */
@@ -185,11 +210,17 @@ public final class BackupCheck implements AutoCloseable {
         return "backups replaced in target " + target;
     }
 
+    private interface Reaction {
+ void run() throws ObjectStoreException;
+}
+
     /** The checks of one target, one at a time. */
     private final class Checker {
         private volatile Optional<Thread> thread = Optional.empty();
         private volatile Instant started = Instant.EPOCH;
         private volatile boolean unfinished;
+ /** Counts the checks in a row that the target answered, but that skipped a bucket or left damage. */
+ private final AtomicInteger failures = new AtomicInteger();
         /** The wrapped keys as the target listed them when they were last verified. */
         private Optional<List<Listing.Item>> keys = Optional.empty();
 
@@ -199,7 +230,7 @@ public final class BackupCheck implements AutoCloseable {
                     || (protects && breaker.outage(targets, target.name()).isPresent());
             Instant now = clock.instant();
             if ((protects || failing) && thread.filter(Thread::isAlive).isEmpty()
-                    && Duration.between(started, now).abs().compareTo(failing ? RETRY : EVERY) >= 0) {
+                    && Duration.between(started, now).abs().compareTo(failing ? new Backoff(RETRY, EVERY).after(Math.max(1, failures.get())) : EVERY) >= 0) {
                 started = now;
                 unfinished = false;
                 thread = Optional.of(Thread.ofPlatform().daemon().name("backup-check-" + target.name())
@@ -211,7 +242,8 @@ public final class BackupCheck implements AutoCloseable {
             try {
                 try {
                     if (breaker.admits(target)) {
-                        list(target);
+                        check(target, verdict(target)::isDamaged, () -> doubtPacks(target.name()));
+                        failures.set(unfinished || verdict(target).problem().isPresent() ? failures.get() + 1 : 0);
                         return;
                     }
                 } catch (CloudException e) {
@@ -224,11 +256,19 @@ public final class BackupCheck implements AutoCloseable {
             unfinished = true;
         }
 
-        /** @param deep selects the folders whose checksums are compared too */
-        synchronized void check(Target target, Predicate<String> deep) throws ObjectStoreException, CloudException {
+        /**
+         * @param deep selects the folders whose checksums are compared too
+         * @param onNewLoss runs before a bucket's backup is replaced for the first time
+         */
+        synchronized void check(Target target, Predicate<String> deep, Reaction onNewLoss) throws ObjectStoreException, CloudException {
             Optional<Instant> begun = Optional.of(clock.instant());
             target.ownership().prove();
-            Set<String> damaged = findDamage(target, deep);
+            Verdict before = verdict(target);
+            Set<String> damaged = findDamage(target, deep, () -> unfinished = true);
+            if (damaged.stream()
+                    .anyMatch(folder -> !folder.equals(NAMESPACE) && !before.isDamaged(folder))) {
+                onNewLoss.run();
+            }
             String fault = "backups or keys are missing or damaged in target " + target.name();
             if (!damaged.isEmpty()) {
                 store(target, new Verdict(begun, Optional.empty(), damaged, fault + ", and are being replaced"));
@@ -285,7 +325,7 @@ public final class BackupCheck implements AutoCloseable {
         return target.store().listAll(cluster + "/" + KEYS + "/", CloudRemover.MAX_DELETES);
     }
 
-    private Set<String> findDamage(Target target, Predicate<String> deep) throws ObjectStoreException, CloudException {
+    private Set<String> findDamage(Target target, Predicate<String> deep, Runnable skipped) throws ObjectStoreException, CloudException {
         Set<String> damaged = new LinkedHashSet<>();
         BackupListing listing = maker.listing(target);
         boolean any = false;
@@ -304,7 +344,8 @@ public final class BackupCheck implements AutoCloseable {
                     }
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     LOG.debug("The backup of bucket {} keeps its last verdict: {}", bucket, e.getMessage());
-                    if (verdict(target).damaged.contains(bucket.value())) {
+                    skipped.run();
+ if (verdict(target).isDamaged(bucket.value())) {
                         damaged.add(bucket.value());
                     }
                 }

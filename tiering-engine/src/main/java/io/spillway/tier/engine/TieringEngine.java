@@ -439,13 +439,19 @@ public final class TieringEngine implements AutoCloseable {
 
     private void startBackupChecks() {
         if (isOurTurn()) {
-            parts.backupCheck().startDue(ports.policies().inForce().stream()
+            parts.auditor().wakeDoubted();
+ parts.backupCheck().startDue(ports.policies().inForce().stream()
                     .flatMap(version -> version.policy().protect().target().stream()).collect(Collectors.toSet()));
         }
     }
 
     public Readability readability() {
         return parts.readability();
+    }
+
+    /** Withdraws the claims on a target until its packs are listed again, which begins within seconds. */
+    public void doubtPacks(String target) throws ObjectStoreException {
+        parts.backupCheck().doubtPacks(target);
     }
 
     public Claims claims() {

@@ -21,6 +21,7 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
+import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
@@ -174,6 +175,9 @@ public final class Claims {
         Optional<String> why = Optional.of("target " + place + " is not configured; add it again");
         for (Target member : packs.members(place)) {
             why = breaker.outage(packs.targets(), member.name()).or(() -> check.verdict(member).unreachable()
+                    .or(() -> check.packsDoubtedSince(member.name()).map(_ -> "packs may have been deleted from target "
+                            + member.name() + ", and are being listed; if this lasts, run: spillway target audit "
+                            + NamespaceName.local(member.name())))
                     .filter(_ -> packs.targets().find(member.name()).isPresent()));
             if (why.isEmpty()) {
                 break;

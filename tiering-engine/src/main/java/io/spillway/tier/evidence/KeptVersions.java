@@ -70,7 +70,7 @@ public record KeptVersions(String cursor) {
                 : candidates.former(bucket, after.map(VersionId::new), PAGE);
     }
 
-    /** The position behind a page; empty at the end of the bucket. */
+    /** Returns the cursor after this page; empty at the end of the bucket. */
     public Optional<KeptVersions> past(List<Candidate> page) {
         if (page.isEmpty()) {
             return Optional.of(new KeptVersions("v")).filter(_ -> isAtCurrent());

@@ -153,10 +153,19 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
             this.known = known;
         }
 
-        /** Asks once for each pack that has an only copy, and reads the versions whose pack is damaged in part. */
+        /**
+         * Samples the chunks that are an only copy, asks once for each pack that is, and reads the versions whose pack
+         * is damaged in part.
+         */
         public Map<VersionId, Loss> losses(ContainerEntry bucket, List<Candidate> versions)
                 throws ObjectStoreException {
             Map<VersionId, Loss> losses = known.losses(bucket, versions);
+            for (Candidate version : versions) {
+                if (version.local() && version.target().isEmpty() && !losses.containsKey(version.generation().version())
+                        && !known.chunks.passesSample(bucket.ref(), version.generation())) {
+                    losses.put(version.generation().version(), Loss.of(Loss.Kind.DAMAGED));
+                }
+            }
             List<Candidate> remote = versions.stream().filter(version -> version.target().isPresent()).toList();
             Map<VersionId, Loss> faults = known.localFaults(bucket.ref(), remote);
             Map<VersionId, Held> needed = new HashMap<>();

@@ -28,7 +28,7 @@ final class SegmentBuckets {
 
     private final Segments segments;
     private final ContainerEntry bucket;
-    /** One manifest for each container. They go by name, since a container may be created after its manifest. */
+    /** Maps each segment container's name to one manifest that uses it. The container may not exist yet. */
     private final Map<String, Generation> examples = new LinkedHashMap<>();
     private Optional<Instant> since = Optional.empty();
     private Optional<ObjectKey> cursor = Optional.empty();

@@ -76,7 +76,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
             return keys.values().stream().mapToLong(Long::longValue).sum() - failures();
         }
 
-        /** Raises the counts to the bucket's own, which include what was changed after the last checkpoint. */
+        /** Includes the changes that the bucket has committed after the job's last checkpoint. */
         Tally atLeast(History.Changed changed) {
             Map<Action, Long> counts = new HashMap<>(keys);
             Map.of(Action.RESTORE, changed.restored(), Action.REVERT, changed.reverted(), Action.REMOVE,

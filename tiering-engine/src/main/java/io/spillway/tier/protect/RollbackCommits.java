@@ -32,7 +32,7 @@ final class RollbackCommits {
             try {
                 return rollBack(keys);
             } catch (ObjectStoreException.InsufficientStorage e) {
-                if (!freeSpace(check)) {
+                if (!rollBackKeysThatFreeQuota(check)) {
                     throw e;
                 }
             }
@@ -45,7 +45,7 @@ final class RollbackCommits {
     }
 
     /** Searches on until a page has changed a key. Returns false if the search ends without that. */
-    private boolean freeSpace(RollbackCheck check) throws ObjectStoreException, InterruptedException {
+    private boolean rollBackKeysThatFreeQuota(RollbackCheck check) throws ObjectStoreException, InterruptedException {
         Rollback.Selection selection = run.job().selection();
         Differences pages = search.orElseGet(() -> new Differences(history, selection, run.job().cursor()));
         long before = run.job().done().changes();

@@ -105,6 +105,20 @@ public final class Timeline {
         requireUndiverged();
     }
 
+    /**
+     * Lets a target that refuses all uploads be emptied. No copy can add a backup to it, so all of them delete only
+     * what the last backup has given up. The caller checks the timeline afterwards.
+     */
+    void tryToRenewLease() throws CloudException.Refused {
+        try {
+            renewLease();
+        } catch (CloudException e) {
+            lastCheck = OptionalLong.empty();
+            LOG.debug("The timeline of target {} was not advanced: {}", target, e.getMessage());
+        }
+        requireUndiverged();
+    }
+
     /** Outdates every snapshot that was taken before this call. Callers that wait together share one advance. */
     void advance() throws CloudException {
         long attemptsBefore = attempts.get();

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -114,6 +115,34 @@ class EvidenceTest extends ProtectedScenario {
     }
 
     @Test
+    void aRollbackKeepsAKeyWhoseEarlierChunkIsMissing() throws Exception {
+        protect("{ history: 7d }");
+        node.put("k", bytes(1, SMALL));
+        Path chunk = Collections.max(files("volume", ""), Comparator.comparingLong(file -> file.toFile().length()));
+        Instant good = moment();
+        node.put("k", bytes(2, SMALL));
+        Files.delete(chunk);
+
+        assertThat(rollBack(good).done().count(History.Action.GONE)).isOne();
+        assertThat(node.read("k")).isEqualTo(bytes(2, SMALL));
+    }
+
+    @Test
+    void aLostBackupWithdrawsTheClaimUntilThePacksAreListed() throws Exception {
+        putTiered(BOTH, "k");
+        assertThat(audit().troubles()).isEmpty();
+        removeBackups(node.cloud(), "");
+        Files.delete(pack());
+
+        node.engine().checkBackups();
+        assertThat(claim().recoveryPoint()).isEmpty();
+
+        node.engine().auditor().look();
+        assertThat(claim().withdrawn()).isEmpty();
+        assertThat(claim().lostKeys()).containsExactly("raw-2026/k");
+    }
+
+    @Test
     void anAuditReplacesDamagedBackups() throws Exception {
         putProtected();
         for (Path backup : files("target", ".sqlite.object")) {
@@ -191,6 +220,7 @@ class EvidenceTest extends ProtectedScenario {
         assertThat(claim().withdrawn().orElseThrow()).contains("for more than 2 hours");
 
         node.engine().checkBackups();
+        node.engine().auditor().look();
 
         assertThat(claim().recoveryPoint()).contains(Instant.MAX);
         assertRestores();

@@ -215,6 +215,17 @@ class TimelineTest {
     }
 
     @Test
+    void aTargetThatRefusesUploadsCanStillBeEmptied() throws Exception {
+        ExactRef pack = original.put("cold", "/a.pack");
+        original.nanos += Timeline.WRITE_LEASE.toNanos();
+        original.atStep(2, () -> {
+            throw new CloudException.Refused("uploading", "the storage cap is reached");
+        });
+
+        assertThat(original.deletes(pack)).isTrue();
+    }
+
+    @Test
     void anIdleOriginalOutdatesItsSnapshots() throws Exception {
         original.timeline("cold").confirm();
         Appliance clone = original.snapshot(true);

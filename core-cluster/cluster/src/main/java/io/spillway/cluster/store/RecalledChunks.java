@@ -43,6 +43,8 @@ import io.spillway.cluster.placement.StoragePolicies;
 
 /** Writes the chunks of a recall: placed, synced and digested as those of any other write. */
 public final class RecalledChunks implements LocalChunks {
+ /** Covers most small objects whole, and keeps the check of a large one to a sixty-fourth of its bytes. */
+ private static final int SAMPLE_BYTES = 1 << 20;
     private static final int PAGE = 64;
     private static final RequestContext CONTEXT = new RequestContext(new Principal.SystemPrincipal("recall"), "recall",
             Instant.MAX);
@@ -91,13 +93,37 @@ public final class RecalledChunks implements LocalChunks {
         return rows.stream().map(row -> row.flatMap(this::read)).toList();
     }
 
-    private Optional<byte[]> read(Metachunk metachunk) {
-        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(metachunk.length()));
+    @Override
+    public boolean passesSample(ContainerRef container, Generation generation) throws ObjectStoreException {
+        long offset = 0;
+        List<Metachunk> page;
+        do {
+            page = directory.metachunks(container, generation.version(), offset, PAGE);
+            for (Metachunk metachunk : page) {
+                try {
+                    var _ = readStart(metachunk, Math.min(metachunk.length(), SAMPLE_BYTES));
+                } catch (ObjectStoreException.Damaged _) {
+                    return false;
+                }
+                offset = metachunk.offset() + metachunk.length();
+            }
+        } while (page.size() == PAGE);
+        return true;
+    }
+
+    private byte[] readStart(Metachunk metachunk, long length) throws ObjectStoreException {
+        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(length));
         try (MetachunkReader reader = new MetachunkReader(node.reading(NOWHERE), metachunk, ChunkVolume::openOnce)) {
             while (bytes.hasRemaining()) {
                 int _ = reader.read(bytes.position(), bytes.remaining(), bytes.limit(), bytes);
             }
-            return Optional.of(bytes.array());
+            return bytes.array();
+        }
+    }
+
+    private Optional<byte[]> read(Metachunk metachunk) {
+        try {
+            return Optional.of(readStart(metachunk, metachunk.length()));
         } catch (ObjectStoreException _) {
             // Whoever wants it all the same reads it as clients do, and learns why.
             return Optional.empty();

@@ -41,6 +41,13 @@ public interface LocalChunks {
     /** Whether some of the version's local bytes were on volumes that are lost, while a target has them. It reads no chunk. */
     boolean lacks(ContainerRef container, Generation generation) throws ObjectStoreException;
 
+    /**
+     * Returns whether each metachunk of a local version has its files, and whether its first MiB is intact.
+     *
+     * @throws ObjectStoreException.Unavailable if a volume is offline
+     */
+    boolean passesSample(ContainerRef container, Generation generation) throws ObjectStoreException;
+
     /** Why the volumes cannot serve a version. */
     enum Fault {
         /** Its volumes or its node are lost. */
