@@ -21,7 +21,7 @@
 @template.part.alarms(alarms = row.alarms())
 @if(row.isContested())
 <div class="deeds">
-<form hx-post="/targets/${name}/take-over" hx-target="next .answer" hx-disabled-elt="find button" hx-confirm="Continue with this copy? The other copy can then no longer write to ${name}, and what it has written stays unknown here.">@template.part.deed(visit = visit, needs = "operator", label = "Take over", look = "danger")</form>
+<form hx-post="/targets/${name}/take-over" hx-target="next .answer" hx-disabled-elt="find button" hx-confirm="Continue with this copy? The other copy can then no longer write to ${name}, and what it has written stays unknown here. What was deleted here is deleted from the target, even if that copy needs it.">@template.part.deed(visit = visit, needs = "operator", label = "Take over", look = "danger")</form>
 <form hx-post="/targets/detach" hx-target="next .answer" hx-confirm="Leave all targets to the other copy? Tiered objects stay readable here only while that copy keeps them.">@template.part.deed(visit = visit, needs = "operator", label = "Become a separate appliance")</form>
 </div>
 <div class="answer" aria-live="polite"></div>

@@ -122,11 +122,11 @@ public class TargetController {
             throw new TierException("site " + writes.get().name() + " is the primary and owns target " + target.given()
                     + ". Fail over to this site first: spillway site promote");
         }
-        boolean outdated = targets.timelines().isFenced(target.given());
- TargetForks.Takeover takeover = forks.takeOver(target.given());
- for (String name : outdated ? takeover.taken() : List.<String>of()) {
- engine.doubtPacks(name);
-}
+
+        TargetForks.Takeover takeover = forks.takeOver(target.given());
+        for (String name : takeover.outdated() ? takeover.taken() : List.<String>of()) {
+            engine.doubtPacks(name);
+        }
         engine.lookAtTargets();
         for (String name : takeover.taken()) {
             backups.begin(name);

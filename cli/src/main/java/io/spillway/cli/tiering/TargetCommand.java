@@ -297,7 +297,8 @@ public final class TargetCommand extends ConsoleCommand {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Any other node that uses target " + name
                     + " can then no longer move objects there or make backups. Unless it is the other site of this one,"
-                    + " what it has moved there since is unknown here.");
+                    + " what it has moved there since is unknown here, and what was deleted here is deleted from"
+                    + " the target, even if the other node needs it.");
             answer.print(client, TargetCalls.takeOver(name),
                     taken -> "target %s belongs to %s; a backup of everything has begun%n".formatted(taken.name(),
                             taken.owner())

@@ -131,8 +131,13 @@ class ClonedNodeIT {
             clone.bucket.delete("early");
             assertThat(clone.alarms()).doesNotContain("timeline of");
         }
+        CommandProcess separate = CommandLine.of(folder.resolve("separate")).run(
+                "backup restore --yes --from own --type directory --path", folder.resolve("own"), "--master-key",
+                folder.resolve("copy/master.key"));
+        assertThat(separate.out()).as(separate.err()).contains("taken over: own\n");
         assertThat(stored("")).isEqualTo(before);
         try (Node production = new Node("production")) {
+            assertThat(production.spillway.refused("target detach --yes")).contains("on the clone");
             production.spillway.done("target audit cold");
             production.assertHolds("early", "later");
             assertThat(production.spillway.done("status")).contains("no alarms");
@@ -189,10 +194,10 @@ class ClonedNodeIT {
                 clone.spillway.done("backup create --to cold");
                 assertThat(clone.alarms()).contains("second writer in target cold");
                 assertThat(restore("undecided").err()).contains("fenced-", "current:");
- assertThat(listWithReader(1)).contains("fenced-", "current");
+                assertThat(listWithReader(1)).contains("fenced-", "current");
 
                 production.spillway.done("target take-over cold --yes");
-                assertThat(clone.spillway.run("backup create --to cold").code()).isNotZero();
+                clone.assertFenced();
                 production.tier("later");
                 production.assertHolds("early", "later");
             }

@@ -88,15 +88,22 @@ class B2CostIT extends TierScenario {
 
         B2Statistics statistics = simulator.statistics();
         B2Statistics backups = simulator.statistics(BACKUPS);
+        B2Statistics timeline = simulator.statistics("/timeline/");
         report(statistics, backups);
         assertThat(run).contains("\"released\":" + (SMALL + LARGE));
         long packs = packs().size();
         assertThat(packs).isBetween((long) LARGE + 1, (long) LARGE + MOST_PACKS);
-        assertThat(apart("b2_upload_file", statistics, backups)).isBetween(packs - LARGE, packs);
+        long heads = timeline.calls("b2_upload_file").all();
+        // One head precedes each backup, each of the two keys, the first check and the first pack.
+        assertThat(heads).isLessThanOrEqualTo(
+                backups.calls("b2_upload_file").all() + backups.calls("b2_start_large_file").all() + 4);
+        assertThat(apart("b2_upload_file", statistics, backups) - heads).isBetween(packs - LARGE, packs);
         assertThat(apart("b2_upload_part", statistics, backups)).isBetween((long) LARGE * PARTS, packs * PARTS);
         assertThat(statistics.classes().get("B") - backups.classes().get("B")).isBetween(READS * packs,
                 READS * packs + BESIDE);
-        assertThat(statistics.classes().get("C") - backups.classes().get("C")).isLessThan(BESIDE);
+        assertThat(statistics.classes().get("C") - backups.classes().get("C") - timeline.classes().get("C"))
+                .isLessThan(BESIDE);
+        assertThat(timeline.classes().get("C")).isLessThan(heads + BESIDE);
         assertThat(backups.classes().values().stream().mapToLong(Long::longValue).sum()).isLessThan(FOR_BACKUPS);
         assertThat(statistics.sharedUploadUrls()).isZero();
     }

@@ -222,6 +222,8 @@ abstract class TierContract extends TierScenario {
     @Tag("faults") // ClientCommandTest covers it
     void aProbeTellsWhatTheTargetCanDoAndLeavesNothing() throws Exception {
         addTarget();
+        // The first ownership check starts the timeline.
+        done(spillway("target", "audit", "cold"));
         List<String> before = inTarget();
 
         CommandProcess probe = spillway("target", "probe", "cold");

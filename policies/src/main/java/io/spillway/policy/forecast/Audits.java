@@ -29,6 +29,15 @@ record Audits(Agenda agenda, TrafficLog log, Conditions.Upkeep settings, Packs p
         agenda.every(DAY, _ -> log.add(target.name(), Purpose.AUDITS, agenda.now(), daily));
     }
 
+    /** The rounds of idle buckets list the timeline once in each interval, unless the health checks do so anyway. */
+    void startRivalWatch(Duration every) {
+        if (settings.heartbeat().isPresent() && every.compareTo(settings.watchEvery()) < 0) {
+            Traffic daily = Traffic.asking(DAY.dividedBy(every), 0);
+            log.add(target.name(), Purpose.AUDITS, agenda.now(), daily);
+            agenda.every(DAY, _ -> log.add(target.name(), Purpose.AUDITS, agenda.now(), daily));
+        }
+    }
+
     private void day() {
         double pages = pages();
         double listings = Math.min(listingsADay(pages), settings.auditRequests() / days() / (LISTING + pages));

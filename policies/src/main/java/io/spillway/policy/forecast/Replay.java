@@ -114,6 +114,7 @@ public final class Replay {
             audits.start();
             if (policy.protect().target().equals(Optional.of(target))) {
                 audits.startBackupChecks(backups.files());
+                audits.startRivalWatch(policy.protect().every());
             }
             agenda.every(upkeep.backupEvery(), times -> backups.scheduled(target, times));
         }));

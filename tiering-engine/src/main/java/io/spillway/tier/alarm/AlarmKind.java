@@ -52,7 +52,7 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
             new AlarmKind(WARNING, "target \\S+", "/targets",
                     "$0 is paused: moves wait", "Probe the target, and correct its network, mount, credentials or owner; Spillway retries automatically"),
             new AlarmKind(CRITICAL, "timeline of (target \\S+)", "/targets",
-                    "this appliance was cloned or reverted: it only reads $1", "Catch up from the target, take it over, or become a separate appliance"),
+                    "this appliance was cloned, reverted or replaced: it only reads $1", "Catch up from the target, take it over, or become a separate appliance"),
             new AlarmKind(CRITICAL, "second writer in (target \\S+)", "/targets",
                     "two copies of this appliance claim $1: deletions wait", "Take the target over on the copy that is production"),
             new AlarmKind(CRITICAL, "folder targets", "/targets",

@@ -203,9 +203,9 @@ public final class Auditor {
             ports.breaker().retry(target.name());
         }
         boolean packsDoubted = ports.backups().packsDoubtedSince(target.name()).isPresent();
- boolean audits = wanted || (told.contains(target.name()) || packsDoubted) && isDue(state, packsDoubted);
+        boolean audits = wanted || (told.contains(target.name()) || packsDoubted) && isDue(state, packsDoubted);
         Set<ContainerRef> doubted = state.doubtful();
- Instant listingBegan = state.listingBegan().orElse(Instant.MAX);
+        Instant listingBegan = state.listingBegan().orElse(Instant.MAX);
         Optional<String> waits = audits ? audit(target, state, stopped) : Optional.empty();
         boolean reached = audits && ports.breaker().admits(target);
         List<Trouble> troubles = troubles(target.name(), state,
@@ -224,9 +224,9 @@ public final class Auditor {
                 state.waits(waits.get());
             } else {
                 if (packsDoubted) {
- ports.backups().notePacksListed(target.name(), listingBegan);
-}
- state.end(ports.time().instant());
+                    ports.backups().notePacksListed(target.name(), listingBegan);
+                }
+                state.end(ports.time().instant());
                 ports.watch().audited(target.name());
             }
             keep(target, state);

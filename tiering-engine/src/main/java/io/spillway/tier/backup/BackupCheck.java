@@ -145,7 +145,8 @@ public final class BackupCheck implements AutoCloseable {
 
     /** Ends the doubt if the listing began after it. A doubt in the future was dated by a wrong clock. */
     public void notePacksListed(String target, Instant begun) throws ObjectStoreException {
-        if (packsDoubtedSince(target).filter(since -> !since.isAfter(begun) || since.isAfter(clock.instant())).isPresent()) {
+        if (packsDoubtedSince(target).filter(since -> !since.isAfter(begun) || since.isAfter(clock.instant()))
+                .isPresent()) {
             texts.forget(doubtRow(target));
         }
     }
@@ -211,16 +212,16 @@ public final class BackupCheck implements AutoCloseable {
     }
 
     private interface Reaction {
- void run() throws ObjectStoreException;
-}
+        void run() throws ObjectStoreException;
+    }
 
     /** The checks of one target, one at a time. */
     private final class Checker {
         private volatile Optional<Thread> thread = Optional.empty();
         private volatile Instant started = Instant.EPOCH;
         private volatile boolean unfinished;
- /** Counts the checks in a row that the target answered, but that skipped a bucket or left damage. */
- private final AtomicInteger failures = new AtomicInteger();
+        /** Counts the checks in a row that the target answered, but that skipped a bucket or left damage. */
+        private final AtomicInteger failures = new AtomicInteger();
         /** The wrapped keys as the target listed them when they were last verified. */
         private Optional<List<Listing.Item>> keys = Optional.empty();
 
@@ -230,7 +231,8 @@ public final class BackupCheck implements AutoCloseable {
                     || (protects && breaker.outage(targets, target.name()).isPresent());
             Instant now = clock.instant();
             if ((protects || failing) && thread.filter(Thread::isAlive).isEmpty()
-                    && Duration.between(started, now).abs().compareTo(failing ? new Backoff(RETRY, EVERY).after(Math.max(1, failures.get())) : EVERY) >= 0) {
+                    && Duration.between(started, now).abs().compareTo(
+                            failing ? new Backoff(RETRY, EVERY).after(Math.max(1, failures.get())) : EVERY) >= 0) {
                 started = now;
                 unfinished = false;
                 thread = Optional.of(Thread.ofPlatform().daemon().name("backup-check-" + target.name())
@@ -260,7 +262,8 @@ public final class BackupCheck implements AutoCloseable {
          * @param deep selects the folders whose checksums are compared too
          * @param onNewLoss runs before a bucket's backup is replaced for the first time
          */
-        synchronized void check(Target target, Predicate<String> deep, Reaction onNewLoss) throws ObjectStoreException, CloudException {
+        synchronized void check(Target target, Predicate<String> deep, Reaction onNewLoss)
+                throws ObjectStoreException, CloudException {
             Optional<Instant> begun = Optional.of(clock.instant());
             target.ownership().prove();
             Verdict before = verdict(target);
@@ -325,7 +328,8 @@ public final class BackupCheck implements AutoCloseable {
         return target.store().listAll(cluster + "/" + KEYS + "/", CloudRemover.MAX_DELETES);
     }
 
-    private Set<String> findDamage(Target target, Predicate<String> deep, Runnable skipped) throws ObjectStoreException, CloudException {
+    private Set<String> findDamage(Target target, Predicate<String> deep, Runnable skipped)
+            throws ObjectStoreException, CloudException {
         Set<String> damaged = new LinkedHashSet<>();
         BackupListing listing = maker.listing(target);
         boolean any = false;
@@ -345,7 +349,7 @@ public final class BackupCheck implements AutoCloseable {
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     LOG.debug("The backup of bucket {} keeps its last verdict: {}", bucket, e.getMessage());
                     skipped.run();
- if (verdict(target).isDamaged(bucket.value())) {
+                    if (verdict(target).isDamaged(bucket.value())) {
                         damaged.add(bucket.value());
                     }
                 }

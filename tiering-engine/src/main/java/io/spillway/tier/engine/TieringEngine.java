@@ -440,7 +440,7 @@ public final class TieringEngine implements AutoCloseable {
     private void startBackupChecks() {
         if (isOurTurn()) {
             parts.auditor().wakeDoubted();
- parts.backupCheck().startDue(ports.policies().inForce().stream()
+            parts.backupCheck().startDue(ports.policies().inForce().stream()
                     .flatMap(version -> version.policy().protect().target().stream()).collect(Collectors.toSet()));
         }
     }

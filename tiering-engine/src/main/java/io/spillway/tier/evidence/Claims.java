@@ -162,7 +162,7 @@ public final class Claims {
             return claim;
         }
         return claim.withdraw(needed.stream().flatMap(place -> outage(place).stream()).findFirst())
-                .withdraw(Optional.of("target " + name + " belongs to the other site").filter(_ -> target.isEmpty()))
+
                 .withdraw(verdict.flatMap(found -> found.faultOf(bucket.ref())))
                 .withdraw(verified.filter(time -> Duration.between(time, now).abs().compareTo(MAX_AGE) <= 0).isPresent()
                         ? Optional.empty()
@@ -174,16 +174,24 @@ public final class Claims {
     private Optional<String> outage(String place) {
         Optional<String> why = Optional.of("target " + place + " is not configured; add it again");
         for (Target member : packs.members(place)) {
-            why = breaker.outage(packs.targets(), member.name()).or(() -> check.verdict(member).unreachable()
-                    .or(() -> check.packsDoubtedSince(member.name()).map(_ -> "packs may have been deleted from target "
-                            + member.name() + ", and are being listed; if this lasts, run: spillway target audit "
-                            + NamespaceName.local(member.name())))
-                    .filter(_ -> packs.targets().find(member.name()).isPresent()));
+            why = outage(member);
             if (why.isEmpty()) {
                 break;
             }
         }
         return why;
+    }
+
+    private Optional<String> outage(Target target) {
+        String name = target.name();
+        if (packs.targets().find(name).isEmpty()) {
+            return Optional.of("this appliance only reads target " + name + ", whose owner may delete what is there;"
+                    + " recall those objects and protect to another target, or take it over");
+        }
+        return breaker.outage(packs.targets(), name).or(() -> check.verdict(target).unreachable())
+                .or(() -> check.packsDoubtedSince(name).map(_ -> "packs may have been deleted from target " + name
+                        + ", and are being listed; if this lasts, run: spillway target audit "
+                        + NamespaceName.local(name)));
     }
 
     /** @param findings all that can fault a pack without a change of the bucket */

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The rounds of one bucket. A round plans copies of what waits, gives them until the next round to arrive, backs the bucket up,
- * and only then publishes the recovery point that it had read before the backup. A bucket without changes makes no request.
+ * and only then publishes the recovery point that it had read before the backup. Idle buckets share one look for a second writer.
  */
 public final class ProtectedBucket {
     private static final Logger LOG = LoggerFactory.getLogger(ProtectedBucket.class);
@@ -216,6 +216,15 @@ public final class ProtectedBucket {
         migration.advance(target, policy);
         Progress progress = progress();
         boolean idle = progress.recoveryPoint().equals(Optional.of(Instant.MAX)) && isBackedUp(target);
+        if (idle && !ports.breaker().pauses(target.name()) && ports.targets().rest(target.name()).isEmpty()) {
+            try {
+                target.ownership().watchForRivals(wanted().every());
+            } catch (CloudException.Refused e) {
+                ports.breaker().failed(target, e);
+            } catch (CloudException e) {
+                LOG.debug("The health check of target {} reports an outage: {}", target.name(), e.getMessage());
+            }
+        }
         if (!idle && ports.breaker().admits(target)) {
             if (ports.targets().rest(target.name()).isEmpty()) {
                 copy(target);

@@ -67,7 +67,7 @@ final class BackupSources {
         for (ClusterId other : ClusterFolders.besides(cluster, source.target().store())) {
             copies.put(other, Copies.in(source.target().store(), other));
         }
-        copies.values().removeIf(Copies::isEmpty);
+        copies.values().removeIf(found -> found.isEmpty() || source.detached());
         open.put(source.target().name(), new Opened(source, owner, copies));
     }
 

@@ -65,8 +65,14 @@ public final class Restore {
      *
      * @param target under the name that pointers use for it
      * @param readOnly whether the lost node knew it to be another site's
+     * @param detached whether it belongs to another copy of the cluster; only its packs and keys are read then
      */
-    public record Source(Target target, TargetOwnership ownership, PlainBackups plain, boolean readOnly) {}
+    public record Source(Target target, TargetOwnership ownership, PlainBackups plain, boolean readOnly,
+            boolean detached) {
+        public Source(Target target, TargetOwnership ownership, PlainBackups plain, boolean readOnly) {
+            this(target, ownership, plain, readOnly, false);
+        }
+    }
 
     @FunctionalInterface
     public interface Opener {
@@ -201,7 +207,8 @@ public final class Restore {
     }
 
     private static List<String> emptied(BackupSources sources, Rebuilt rebuilt) {
-        return sources.all().stream().filter(target -> target.copies().isEmpty()).map(Opened::name)
+        return sources.all().stream().filter(target -> target.copies().isEmpty() && !target.source().detached())
+                .map(Opened::name)
                 .filter(name -> rebuilt.targets().stream()
                         .anyMatch(pointed -> pointed.versions() > 0 && pointed.name().equals(name)))
                 .toList();
@@ -298,7 +305,7 @@ public final class Restore {
         List<String> changed = new ArrayList<>();
         for (Opened target : sources.all()) {
             try {
-                if (target.owner().cluster().equals(cluster.value())) {
+                if (target.owner().cluster().equals(cluster.value()) && !target.source().detached()) {
                     owners.put(target.name(),
                             mode == Mode.TAKE_OVER
                                     ? target.source().ownership().takeOver(cluster.value())

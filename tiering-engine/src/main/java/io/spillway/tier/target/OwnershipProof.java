@@ -1,5 +1,7 @@
 package io.spillway.tier.target;
 
+import java.time.Duration;
+
 import io.spillway.cloud.api.CloudException;
 
 /** The marker in a target's prefix that says whose it is. */
@@ -25,4 +27,7 @@ public interface OwnershipProof {
     default boolean holdsDeletions() {
         return false;
     }
+
+    /** Fails if another copy of this appliance has written. All callers together make one request in an interval. */
+    default void watchForRivals(Duration interval) throws CloudException {}
 }

@@ -52,9 +52,9 @@ public final class FencedCloudStore extends ForwardingCloudStore {
         if (refs.stream().map(ExactRef::key).anyMatch(this::isEncryptionKey)) {
             timeline.advance();
         } else {
- timeline.tryToRenewLease();
- }
- if (refs.stream().map(ExactRef::key).allMatch(this::isBackup)) {
+            timeline.tryToRenewLease();
+        }
+        if (refs.stream().map(ExactRef::key).allMatch(this::isBackup)) {
             // Pruning removes only what is older than a backup of this copy, whose upload advanced the timeline.
             timeline.checkUnlessRecent();
         } else {

@@ -97,6 +97,27 @@ public final class Timeline {
         requireUndiverged();
     }
 
+    /** As {@link OwnershipProof#watchForRivals}. */
+    public void watchForRivals(Duration interval) throws CloudException {
+        // The slack keeps a round that comes a moment early from skipping its turn.
+        if (host.levels().current().isAtLeast(FormatLevel.V26)
+                && isOlder(lastCheck, interval.minus(interval.dividedBy(10)))) {
+            check();
+        }
+    }
+
+    /** Records that another copy of this appliance has taken the target over, which outdates this one. */
+    public void noteTakeover() {
+        lastAdvance = OptionalLong.empty();
+        try {
+            if (divergedAt().isEmpty() && remembered().isPresent()) {
+                host.texts().keep(divergedRow, host.clock().instant().toString());
+            }
+        } catch (ObjectStoreException e) {
+            LOG.debug("The takeover of target {} is recorded at its next check", target, e);
+        }
+    }
+
     /** Advances the timeline unless this node has done so recently. */
     void renewLease() throws CloudException {
         if (isOlder(lastAdvance, WRITE_LEASE)) {
@@ -250,7 +271,7 @@ public final class Timeline {
 
     private void judge(Contents contents, Optional<Head> rival) throws CloudException, ObjectStoreException {
         if (contents.all(Head.class).anyMatch(head -> head.epoch() > epoch)) {
-            lastAdvance = OptionalLong.empty();
+            noteTakeover();
             throw new CloudException.Refused("using target " + target, "another node has taken it over; if this node"
                     + " is the right one, take it back: spillway target take-over " + NamespaceName.local(target));
         }
@@ -275,8 +296,9 @@ public final class Timeline {
     private void requireUndiverged() throws CloudException.Refused {
         Optional<String> diverged = divergedAt().map(_ -> target).or(() -> all.outdatedIn(NamespaceName.of(target)));
         if (diverged.isPresent()) {
-            throw new CloudException.Refused("using target " + target, "another copy of this appliance has written to"
-                    + " target " + diverged.get() + ", so this one only reads. For the choices, see: spillway status");
+            throw new CloudException.Refused("this appliance is fenced",
+                    "another copy of it has written to target " + diverged.get()
+                            + " (spillway status has the choices)");
         }
     }
 
@@ -302,7 +324,7 @@ public final class Timeline {
         return uncontested.or(this::remembered).map(head -> new Dispute(epoch, head.sequence(), head.time()));
     }
 
-    /** Returns the time of the first foreign head that this appliance found. */
+    /** Returns a time by which another copy had written to the target or taken it over. */
     Optional<Instant> divergedAt() {
         return host.texts().find(divergedRow).map(Instant::parse);
     }
@@ -317,7 +339,9 @@ public final class Timeline {
     /** Returns whether another copy has written in this epoch or a later one. */
     public boolean hasForeignHeads() throws CloudException {
         Contents contents = observe();
-        return divergedAt().isPresent() || laterHead(contents).isPresent()
+        Optional<Head> own = remembered();
+        return heads(contents).anyMatch(head -> head.sequence() >= own.map(Head::sequence).orElse(0L)
+                && !own.equals(Optional.of(head)))
                 || contents.all(Head.class).anyMatch(head -> head.epoch() > epoch);
     }
 

@@ -139,6 +139,12 @@ public final class Timelines {
                 .anyMatch(member -> diverged().contains(member) || outdatedIn(NamespaceName.of(member)).isPresent());
     }
 
+    /** Returns whether anything suggests that another copy of this appliance uses a namespace's targets. */
+    public boolean hasRival(NamespaceName namespace) {
+        return host.machine().isCopy() || writable.get().stream().map(TargetRecord::name).filter(namespace::contains)
+                .anyMatch(name -> isFenced(name) || opener.apply(name).filter(Timeline::isDisputed).isPresent());
+    }
+
     /** Ends the probation of a copied data directory, since an operator has decided what it is. */
     public void acceptMachine() {
         host.machine().accept();
@@ -157,10 +163,11 @@ public final class Timelines {
             Timeline timeline = timelines.get(new Key(target.name(), target.fingerprint(), target.ownerEpoch()));
             if (diverged.isPresent()) {
                 alarms.add(new Alarm("timeline of target " + target.name(), """
-                        The target holds a write of %s that this appliance does not remember. \
+                        By %s, another copy of this appliance had written to the target or taken it over. \
                         Clients are served, but nothing is tiered, backed up or deleted. \
-                        To catch up, stop every copy and restore into a new data directory: spillway backup restore \
-                        --from %s --branch current. To take over with this copy's state: spillway target take-over \
+                        To catch up, copy out what clients have written here since, stop every copy, and run spillway \
+                        backup restore with the options of target %s, --master-key, --branch current and a new --data \
+                        folder. To take over with this copy's state: spillway target take-over \
                         %s. To become a separate appliance: spillway target detach"""
                         .formatted(Instant.parse(diverged.get()).truncatedTo(ChronoUnit.SECONDS), name, name),
                         host.clock().instant(), 1));

@@ -226,6 +226,16 @@ class TimelineTest {
     }
 
     @Test
+    void anIdleRoundNoticesASecondWriter() throws Exception {
+        Duration round = Duration.ofSeconds(10);
+        original.timeline("cold").confirm();
+        assertThat(original.snapshot(true).backsUp("cold")).isTrue();
+        original.nanos += round.toNanos();
+
+        assertThatThrownBy(() -> original.timeline("cold").watchForRivals(round)).hasMessageContaining("another copy");
+    }
+
+    @Test
     void anIdleOriginalOutdatesItsSnapshots() throws Exception {
         original.timeline("cold").confirm();
         Appliance clone = original.snapshot(true);

@@ -53,8 +53,13 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
         }).mapToLong(held -> held.getValue().objects() - held.getValue().releasing()).sum();
     }
 
-    private static AlarmNotice outage(Alarm alarm, Optional<Long> stranded) {
+    private AlarmNotice outage(Alarm alarm, Optional<Long> stranded) {
         boolean unreachable = UNREACHABLE.matcher(alarm.message()).find();
+        if (!unreachable && target(alarm).filter(targets.timelines()::isFenced).isPresent()) {
+            // The target is readable, and its timeline's alarm has the remedy.
+            return AlarmNotice.of(alarm).with(AlarmNotice.Severity.WARNING,
+                    alarm.subject() + " is fenced: moves and backups wait");
+        }
         String state = alarm.subject() + (unreachable ? " is unreachable: " : " fails requests: ");
         String objects = stranded.map(number -> Plural.count(number, "object")).orElse("its objects");
         return stranded.equals(Optional.of(0L))
@@ -71,13 +76,7 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
         return Stream.of(engine.alarmBook().sinceFirstSeen(derived).stream(),
                 status.damages().stream()
                         .map(damage -> new Alarm(damage.subject(), damage.message(), damage.since(), damage.times())),
-                engine.alarms().stream().filter(alarm -> !isFencedTarget(alarm))).flatMap(alarms -> alarms).toList();
-    }
-
-    /** A fenced target is paused but readable, and its timeline's alarm has the cause and the remedy. */
-    private boolean isFencedTarget(Alarm alarm) {
-        return alarm.subject().startsWith(TARGET) && !UNREACHABLE.matcher(alarm.message()).find()
-                && targets.timelines().isFenced(alarm.subject().substring(TARGET.length()));
+                engine.alarms().stream()).flatMap(alarms -> alarms).toList();
     }
 
     private Stream<Alarm> masterKey() {

@@ -107,7 +107,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
         @Override
         public void prove() throws CloudException {
-            confirm(record, store);
+            confirm(record, store, timeline);
             if (TargetRequest.isReadOnly(record.settings())) {
                 // The marker names a detached copy and a read-only view as much as their original.
                 throw new CloudException.Refused("using target " + record.name(), "this appliance only reads it");
@@ -118,6 +118,11 @@ public final class OpenTargets implements Targets, AutoCloseable {
         @Override
         public long lastAbandonedTerm() throws CloudException {
             return timeline.lastAbandonedTerm();
+        }
+
+        @Override
+        public void watchForRivals(Duration interval) throws CloudException {
+            timeline.watchForRivals(interval);
         }
 
         @Override
@@ -281,7 +286,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 .flatMap(record -> EvacuationSetting.of(record.settings()).stream()).findFirst();
     }
 
-    private void confirm(TargetRecord record, CloudStore store) throws CloudException {
+    private void confirm(TargetRecord record, CloudStore store, Timeline timeline) throws CloudException {
         TargetOwnership ownership = TargetOwnership.of(store);
         Owner expected = new Owner(cluster.value(), record.ownerEpoch());
         try {
@@ -290,6 +295,10 @@ public final class OpenTargets implements Targets, AutoCloseable {
         } catch (CloudException.Refused e) {
             Optional<Owner> other = ownership.owner();
             other.ifPresent(owner -> owners.put(record.name(), owner));
+            if (other.filter(owner -> owner.cluster().equals(expected.cluster()) && owner.epoch() > expected.epoch())
+                    .isPresent()) {
+                timeline.noteTakeover();
+            }
             if (other.filter(owner -> otherSite.apply(NamespaceName.of(record.name())).filter(owner.cluster()::equals)
                     .isPresent()).isPresent()) {
                 leaveToOtherSite(record);

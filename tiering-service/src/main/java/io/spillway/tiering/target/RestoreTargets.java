@@ -100,16 +100,20 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
             addKeys(store);
             source = new Restore.Source(target(record.name(), store, ownership), ownership,
                     TargetRequest.encryption(record.settings()) == Encryption.ON ? inEncrypted : PlainBackups.TRUSTED,
-                    TargetRequest.isReadOnly(record.settings()));
+                    TargetRequest.isReadOnly(record.settings()), isDetached(record));
             opened.put(record, source);
         }
         return source;
     }
 
+    private static boolean isDetached(TargetRecord record) {
+        return record.settings().containsKey(TargetRequest.DETACHED);
+    }
+
     private CloudStore connect(TargetRecord record) throws IOException, CloudException {
         try {
             stores.add(TargetProviders.open(named.providers().of(record), record.settings(), record.credentials()));
-            return named.inBranch(record.name(), stores.getLast());
+            return isDetached(record) ? stores.getLast() : named.inBranch(record.name(), stores.getLast());
         } catch (TierException | IllegalArgumentException | IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -42,6 +42,8 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     public static final String ACCOUNTS = "accounts";
     /** Marks a target that came from the other site. No pointers into it are replicated. */
     public static final String REPLICA = "replica";
+    /** Marks a read-only target that stays with another copy of this cluster, whatever its marker says. */
+    public static final String DETACHED = "detached";
     private static final String ALL_ACCOUNTS = "*";
     /** Those that every type of target has. */
     private static final Set<String> COMMON = Set.of(ENCRYPTION, COMPRESSION, TargetOptions.LAYOUT, PACK_SIZE,

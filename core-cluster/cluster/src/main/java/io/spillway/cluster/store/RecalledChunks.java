@@ -43,8 +43,8 @@ import io.spillway.cluster.placement.StoragePolicies;
 
 /** Writes the chunks of a recall: placed, synced and digested as those of any other write. */
 public final class RecalledChunks implements LocalChunks {
- /** Covers most small objects whole, and keeps the check of a large one to a sixty-fourth of its bytes. */
- private static final int SAMPLE_BYTES = 1 << 20;
+    /** Covers most small objects whole, and keeps the check of a large one to a sixty-fourth of its bytes. */
+    private static final int SAMPLE_BYTES = 1 << 20;
     private static final int PAGE = 64;
     private static final RequestContext CONTEXT = new RequestContext(new Principal.SystemPrincipal("recall"), "recall",
             Instant.MAX);

@@ -215,6 +215,8 @@ public final class TargetAdministration {
         boolean readOnly = TargetRequest.isReadOnly(request.settings());
         if (readOnly) {
             settings.put(TargetOptions.READ_ONLY, "on");
+            known.map(record -> record.settings().get(TargetRequest.DETACHED))
+                    .ifPresent(on -> settings.put(TargetRequest.DETACHED, on));
         }
         if (!TargetRequest.isReadOnly(given.settings())) {
             known.map(record -> record.settings().get(TargetRequest.REPLICA))
@@ -472,6 +474,7 @@ public final class TargetAdministration {
                     .ifPresent(branch -> warnings.add(TargetForks.warning(name, branch)));
             Map<String, String> settings = new HashMap<>(record.settings());
             settings.remove(TargetOptions.READ_ONLY);
+            settings.remove(TargetRequest.DETACHED);
             TargetRecord ours = new TargetRecord(name, record.kind(), record.fingerprint(), owner.epoch(), settings,
                     record.credentials());
             records.put(ours);

@@ -19,6 +19,7 @@ import io.spillway.tier.timeline.BackupBranches;
 import io.spillway.tier.timeline.Timeline;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.target.TargetRequest;
 import io.spillway.tiering.target.admin.TargetAdministration.Described;
 
 /** What an operator can do when two copies of an appliance have used the same targets. */
@@ -27,8 +28,11 @@ public final class TargetForks {
     private final TargetAdministration administration;
     private final OpenTargets open;
 
-    /** @param taken the names of all targets that were taken over */
-    public record Takeover(Described target, List<String> taken) {}
+    /**
+     * @param taken the names of all targets that were taken over
+     * @param outdated whether another copy had used them, and so may have deleted packs
+     */
+    public record Takeover(Described target, List<String> taken, boolean outdated) {}
 
     public TargetForks(TargetRecords records, TargetAdministration administration, OpenTargets open) {
         this.records = records;
@@ -48,7 +52,13 @@ public final class TargetForks {
     public Takeover takeOver(String name) throws TierException, ObjectStoreException {
         administration.require(name);
         NamespaceName namespace = NamespaceName.of(name);
-        if (open.timelines().isFenced(name)) {
+        boolean outdated;
+        try {
+            outdated = open.timelines().isFenced(name) || open.timeline(name).orElseThrow().hasForeignHeads();
+        } catch (CloudException e) {
+            throw new TierException("target " + name + " was not taken over: " + e.getMessage(), e);
+        }
+        if (outdated) {
             open.timelines().checkAll(namespace);
         }
         Described target = administration.takeOver(name);
@@ -67,7 +77,7 @@ public final class TargetForks {
             }
         }
         open.timelines().acceptMachine();
-        return new Takeover(administration.described(target.record(), warnings), taken);
+        return new Takeover(administration.described(target.record(), warnings), taken, outdated);
     }
 
     private static List<String> warningsOf(Described target) {
@@ -76,6 +86,11 @@ public final class TargetForks {
 
     /** Makes all targets of a namespace read-only here, and leaves them to the other copy. */
     public List<Described> detach(NamespaceName namespace) throws TierException {
+        open.timelines().checkAll(namespace);
+        if (!open.timelines().hasRival(namespace)) {
+            throw new TierException("this appliance is the only writer of its targets, and detaching would end its"
+                    + " backups; run this on the clone");
+        }
         List<Described> detached = new ArrayList<>();
         synchronized (administration) {
             List<String> diverged = open.timelines().diverged();
@@ -85,12 +100,14 @@ public final class TargetForks {
                 TargetRecord record = records.find(name).orElseThrow();
                 Map<String, String> settings = new HashMap<>(record.settings());
                 settings.put(TargetOptions.READ_ONLY, "on");
+                settings.put(TargetRequest.DETACHED, "on");
                 detached.add(administration.described(administration.put(record, settings), withdrawDispute(name)));
             }
         }
         if (detached.isEmpty()) {
             throw new TierException("this appliance writes to no target, so there is nothing to detach");
         }
+        open.timelines().acceptMachine();
         return detached;
     }
 
