@@ -86,7 +86,9 @@ class Catalog:
         self._report.note(f"Reading {entry.name} as of its backup of {format_time(backup.time)}.")
         for target in self._other_targets:
             for other in list_backups(target, self._branch.cluster, entry.reference)[:1]:
-                if other.sequence > backup.sequence if other.term == backup.term else other.time > backup.time:
+                terms = other.term - backup.term
+                ordered = terms == 0 or terms * (other.sequence - backup.sequence) > 0
+                if other.sequence > backup.sequence if ordered else other.time > backup.time:
                     self._report.problem(entry.name, f"{target.root} has a newer backup; name that target first")
         bucket = Bucket(database)
         bucket.check_count(self._report)

@@ -62,6 +62,16 @@ public record BackupName(long sequence, long term, long millis,
         return sameTerm.compareTo(other) > 0 ? sameTerm : new BackupName(sequence, other.term + 1, millis, parent);
     }
 
+    /**
+     * Compares backups of one file across targets. A term can be raised in one target alone, and a restore can lower
+     * the sequence. So time decides where those two disagree, and only there, because a clock can be wrong.
+     */
+    public boolean isNewerThanInOtherTarget(BackupName other) {
+        return term == other.term || Long.signum(term - other.term) == Long.signum(sequence - other.sequence)
+                ? compareTo(other) > 0
+                : millis > other.millis;
+    }
+
     public Instant made() {
         return Instant.ofEpochMilli(millis);
     }

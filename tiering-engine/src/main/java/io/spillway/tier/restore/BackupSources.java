@@ -141,13 +141,6 @@ final class BackupSources {
             return new StoredBackups(all).chain(copy.name()).stream().map(link -> new Found(target, link, all))
                     .toList();
         }
-
-        /** A term can be raised in one target alone, so across targets time decides between terms. */
-        private boolean isNewerThan(Found other) {
-            return copy.name().term() == other.copy.name().term()
-                    ? copy.name().compareTo(other.copy.name()) > 0
-                    : copy.name().millis() > other.copy.name().millis();
-        }
     }
 
     /**
@@ -194,7 +187,7 @@ final class BackupSources {
             List<StoredBackups.Entry> copies = file.apply(target);
             for (StoredBackups.Entry copy : copies) {
                 Found found = new Found(target, copy, copies);
-                while (at < merged.size() && !found.isNewerThan(merged.get(at))) {
+                while (at < merged.size() && !copy.name().isNewerThanInOtherTarget(merged.get(at).copy().name())) {
                     at++;
                 }
                 merged.add(at++, found);

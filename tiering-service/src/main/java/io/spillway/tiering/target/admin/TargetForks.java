@@ -48,7 +48,7 @@ public final class TargetForks {
                 .formatted(name, branch, name, branch, name);
     }
 
-    /** Takes a target over, and with it every diverged target that would keep it fenced. */
+    /** Takes a target over, and with it the namespace's other diverged targets if this copy is outdated. */
     public Takeover takeOver(String name) throws TierException, ObjectStoreException {
         administration.require(name);
         NamespaceName namespace = NamespaceName.of(name);
@@ -65,7 +65,7 @@ public final class TargetForks {
         List<String> taken = new ArrayList<>(List.of(name));
         List<String> warnings = new ArrayList<>(warningsOf(target));
         for (String other : open.timelines().diverged()) {
-            if (namespace.contains(other) && open.timelines().isFenced(name)) {
+            if (outdated && namespace.contains(other)) {
                 try {
                     warnings.addAll(warningsOf(administration.takeOver(other)));
                     warnings.add("warning: target " + other + " had diverged too, and was taken over with it");
