@@ -86,8 +86,9 @@ final class SampleTargets implements AutoCloseable {
             put("files", "many/1" + name, 50, Map.of());
             run("backup", "create", "--to", "encrypted");
         }
-        run("backup", "create", "--to", "plain");
         writeNativeLayout(cloud, cloudData);
+        // This comes last, so that a scheduled backup of the settings cannot list a bucket that has no backup there.
+        run("backup", "create", "--to", "plain");
     }
 
     private void writeBeforeRecoveryKey() throws Exception {
