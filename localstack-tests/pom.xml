@@ -56,6 +56,8 @@
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.spillway</groupId><artifactId>tiering-service</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-api</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cloud-directory</artifactId><scope>test</scope></dependency>
