@@ -124,7 +124,7 @@ public final class TimeText {
                 .toInstant();
     }
 
-    /** A day of numbers must begin with its year, since 3/4/2026 may be in March or in April. */
+    /** A numeric date must begin with the year, since 3/4/2026 may be in March or in April. */
     private static LocalDate parseDay(String text, int thisYear) {
         String words = text.toLowerCase(Locale.ROOT).replaceAll("[ ,/-]+", " ").strip()
                 .replaceFirst("^(mon|tue|wed|thu|fri|sat|sun)[a-z]* ", "").replaceFirst("\\bsept\\b", "sep")

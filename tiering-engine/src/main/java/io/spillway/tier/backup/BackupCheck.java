@@ -45,10 +45,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupCheck implements AutoCloseable {
     public static final Duration EVERY = Duration.ofHours(1);
-    /** The circuit breaker spaces the retries further while the target is down. */
+    /** The delay before the first retry of a failed check. The circuit breaker extends it during an outage. */
     private static final Duration RETRY = Duration.ofSeconds(10);
     private static final int PAGE = 200;
-    /** The verdict has to fit a log entry. More damaged backups count as all. */
+    /** A verdict must fit into one log entry. Past this number of damaged backups, it marks all backups as damaged. */
     private static final int MAX_NAMED = 100;
     /** The backup of half a million objects. A larger file is trusted to have the checksum that its provider keeps. */
     private static final long MAX_DOWNLOAD = 256 << 20;
@@ -368,7 +368,7 @@ public final class BackupCheck implements AutoCloseable {
 
     private boolean hasBackup(Target target, ContainerRef bucket, Predicate<String> deep)
             throws ObjectStoreException, CloudException {
-        // A round may replace and prune the recorded backup during one look, but hardly during two.
+        // A round may replace and prune the recorded backup during a listing, so a miss is checked twice.
         for (int attempt = 0; attempt < 2; attempt++) {
             Optional<RemoteObject> recorded = recorded(target, bucket);
             Optional<String> folder = recorded.flatMap(found -> BackupKeys.folderOf(target.exact(found).key(), bucket));
@@ -381,7 +381,10 @@ public final class BackupCheck implements AutoCloseable {
         return false;
     }
 
-    /** The directory does not record the namespace's backups, so the newest counts, unless this node made a newer one. */
+    /**
+     * Returns whether the latest namespace backup is intact. The directory has no record of that backup, so this checks
+     * the newer of the last backup that the target lists and the last backup that this node uploaded.
+     */
     private boolean hasNamespace(Target target, boolean deep) throws CloudException {
         Optional<RemoteObject> own = maker.lastNamespaceBackup(target);
         StoredBackups stored = StoredBackups.in(target.store(), BackupKeys.namespaceFolder(cluster));

@@ -58,7 +58,7 @@ public final class BackupBranches {
     /** A branch that has backups. */
     public record Summary(Branch branch, Instant newest, long buckets, long bytes) {}
 
-    /** @param store without a {@link FencedCloudStore}, which would hide all branches but the current one */
+    /** @param store the target's unwrapped store, because a {@link FencedCloudStore} shows only the current branch */
     public BackupBranches(CloudStore store, ClusterId cluster) {
         this.folder = new TimelineFolder(store, cluster);
         this.prefix = BackupKeys.all(cluster);

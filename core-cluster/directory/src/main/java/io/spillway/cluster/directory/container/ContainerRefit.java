@@ -138,7 +138,7 @@ public final class ContainerRefit {
             header.state = followed ? Header.State.OPEN : header.state;
             header.time = Math.max(header.time, manner.now().toEpochMilli());
             Backups.restored(header, backup);
-            // The file's time may be ahead from a fast clock, which must not date what the restore logs.
+            // The restore logs its changes at the current time, since a fast clock may have dated the file's header.
             long now = manner.now().toEpochMilli();
             Transaction tx = new Transaction(file, header, header.time);
             if (followed) {

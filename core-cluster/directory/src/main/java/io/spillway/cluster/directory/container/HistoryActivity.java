@@ -47,7 +47,7 @@ final class HistoryActivity {
                 Math.max(1, step.toMinutes()), from.toEpochMilli() / MINUTE, waves(file).settled().toEpochMilli());
     }
 
-    /** Returns the rows with most changes among the minutes from one time to another. */
+    /** Returns the per-minute counts with the most overwrites and deletes in a range of epoch milliseconds. */
     static List<Minute> busiest(Database file, long from, long to, int limit) {
         return file.all("""
                 SELECT * FROM history_activity WHERE minute BETWEEN ? AND ?

@@ -108,7 +108,10 @@ final class HistoryClock {
         UnprotectedTable.redate(tx, fault);
     }
 
-    /** Either the clock is slow, or it was fast for so long that the certain time has followed it. */
+    /**
+     * Records that the wall clock is behind the history's timestamps. The clock may be slow now, or may have been fast
+     * for a long time before, so no timestamp is corrected.
+     */
     private static void noteClockBehind(Transaction tx, long time) {
         long earliest = tx.clock() - (time - tx.clock());
         ClockFault open = FAULTS.floor(tx.file(), Long.MAX_VALUE)
