@@ -30,21 +30,27 @@ if [[ ${isolated[0]} == env && " $* " =~ [\ ,=](scale|SCALE)[\ ,] ]]; then
   isolated=(unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' sh)
 fi
 
-# The parts "line" and "protect" install MinIO and rclone once, unless both are named.
-if [[ " $* " =~ [\ ,=](line|LINE|protect|PROTECT)[\ ,] && ! ($* == *--minio* && $* == *--rclone*) ]]; then
-  packages=(minio-server=2025.01.20.14.49.07 rclone=1.73.3)
-  programs=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/bench-$(echo "${packages[*]}" | sha256sum | cut -c1-16)
+# Installs packages of conda-forge once, and puts their programs on the PATH.
+provide() {
+  local programs
+  programs=${XDG_CACHE_HOME:-$HOME/.cache}/spillway/bench-$(echo "$*" | sha256sum | cut -c1-16)
   if [[ ! -e $programs/complete ]]; then
     if ! command -v micromamba >/dev/null; then
-      echo "bench: install micromamba, or name the programs by --minio and --rclone" >&2
+      echo "bench: install micromamba, or name the programs by --minio, and --rclone or --restic" >&2
       exit 2
     fi
     rm -rf "$programs"
-    micromamba create --yes --quiet --prefix "$programs" --override-channels --channel conda-forge "${packages[@]}" >&2
+    micromamba create --yes --quiet --prefix "$programs" --override-channels --channel conda-forge "$@" >&2
     touch "$programs/complete"
   fi
   PATH=$programs/bin:$PATH
+}
+
+if [[ " $* " =~ [\ ,=](line|LINE|protect|PROTECT)[\ ,] && ! ($* == *--minio* && $* == *--rclone*) ]] \
+  || [[ " $* " =~ [\ ,=](tree|TREE)[\ ,] && $* != *--minio* ]]; then
+  provide minio-server=2025.01.20.14.49.07 rclone=1.73.3
 fi
+if [[ " $* " =~ [\ ,=](tree|TREE)[\ ,] && $* != *--restic* ]]; then provide restic=0.18.1; fi
 
 exec "${isolated[@]}" "$java" -XX:+UseSerialGC -Xmx128m -XX:MaxDirectMemorySize=512m --enable-native-access=ALL-UNNAMED -cp "bench/target/*:bench/target/lib/*" \
   --add-exports=java.base/jdk.internal.module=ALL-UNNAMED \

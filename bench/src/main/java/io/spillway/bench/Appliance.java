@@ -113,7 +113,12 @@ final class Appliance implements AutoCloseable {
 
     /** What a metric says now, all its labels together; 0 if there is none. */
     double metric(String name) throws IOException {
-        return get("/metrics").lines().filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
+        return sum(get("/metrics"), name);
+    }
+
+    /** Adds up all series of a metric in Prometheus's text format. */
+    static double sum(String metrics, String name) {
+        return metrics.lines().filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1))).sum();
     }
 

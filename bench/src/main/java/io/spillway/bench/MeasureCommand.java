@@ -48,6 +48,8 @@ final class MeasureCommand implements Callable<Integer> {
         CLOUD,
         /** Transfers across a long line, beside rclone; only if asked for. */
         LINE,
+        /** A real tree to the cloud and back, beside restic; only if asked for. */
+        TREE,
         /** History, continuous protection, rollback and restore; only if asked for. */
         PROTECT,
         /** How often S3 and B2 are called for many small objects. */
@@ -100,16 +102,18 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS, SOAK and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, TREE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS, SOAK and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(
                     EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
                             Part.DISTANCE, Part.PAUSES, Part.FLUSHES, Part.VOLUMES,
                             Part.MINIO, Part.REPAIR, Part.REVERSE,
                             Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
-                            Part.EARLIER, Part.LINE, Part.PROTECT, Part.SOAK));
+                            Part.EARLIER, Part.LINE, Part.TREE, Part.PROTECT, Part.SOAK));
     @Mixin
     private LineOptions line = new LineOptions();
+    @Mixin
+    private TreeOptions tree = new TreeOptions();
     @Option(names = "--protect-rows", split = ",", description = "for the part PROTECT: some of ${COMPLETION-CANDIDATES}; default: all")
     private Set<Protection.Row> protectRows = EnumSet.allOf(Protection.Row.class);
     @Option(names = "--protect-objects", split = ",", defaultValue = "1000000,10000", description = "for the part PROTECT: the sizes of its buckets; default: ${DEFAULT-VALUE}")
@@ -121,7 +125,7 @@ final class MeasureCommand implements Callable<Integer> {
     @Option(names = "--rclone", defaultValue = "rclone", description = "for the parts IMPORT and LINE: the program; default: ${DEFAULT-VALUE}")
     private Path rclone = Path.of("");
 
-    @Option(names = "--minio", defaultValue = "minio", description = "for the parts MINIO, LINE and PROTECT: the server program; default: ${DEFAULT-VALUE}")
+    @Option(names = "--minio", defaultValue = "minio", description = "for the parts MINIO, LINE, TREE and PROTECT: the server program; default: ${DEFAULT-VALUE}")
     private Path minio = Path.of("");
 
     @Option(names = "--nodes", defaultValue = "3", description = "for the part MINIO: nodes on each side; default: ${DEFAULT-VALUE}")
@@ -164,6 +168,11 @@ final class MeasureCommand implements Callable<Integer> {
         }
         if (!line.isValid()) {
             System.err.println("The part line needs positive rates and times, and a --size of at least 1MiB");
+            return 2;
+        }
+        if (parts.contains(Part.TREE) && !tree.isValid()) {
+            System.err.println("The part tree needs a folder as --tree, and scales above 0 and up to "
+                    + FileTree.MAX_SCALE);
             return 2;
         }
         if (parts.contains(Part.SOAK) && objects.filter(count -> count < Soak.MIN_FILES).isPresent()) {
@@ -210,6 +219,7 @@ final class MeasureCommand implements Callable<Integer> {
             case USERS -> new BesideUsers(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
             case CLOUD -> new CloudUploads(bed, moved.orElse(16L));
             case LINE -> new LineTransfers(line.smallProfile ? bed.small() : bed, line, minio, rclone);
+            case TREE -> new TreeTransfers(line.smallProfile ? bed.small() : bed, tree, line, minio);
             case PROTECT -> new Protection(bed, line.shape(), minio, protectRows, protectObjects,
                     Duration.ofSeconds(protectSeconds));
             case CALLS -> new CloudCalls(bed, objects.orElse(100_000L));

@@ -34,11 +34,16 @@ final class Minio implements AutoCloseable {
 
     /** A single server, which needs no network namespace. */
     static Minio onLoopback(Path program, Path folder) throws IOException, InterruptedException {
+        return onLoopback(program, folder, "http", Map.of());
+    }
+
+    static Minio onLoopback(Path program, Path folder, String scheme, Map<String, String> environment)
+            throws IOException, InterruptedException {
         URI endpoint;
         try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-            endpoint = URI.create("http://127.0.0.1:" + free.getLocalPort());
+            endpoint = URI.create(scheme + "://127.0.0.1:" + free.getLocalPort());
         }
-        return start(program, folder, List.of(endpoint), Map.of());
+        return start(program, folder, List.of(endpoint), environment);
     }
 
     /** The environment with which MinIO encrypts every object under a static key, without a key server. */

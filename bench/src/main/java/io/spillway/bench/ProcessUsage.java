@@ -21,6 +21,13 @@ record ProcessUsage(double cpuSeconds, long residentBytes, long peakBytes) {
                 kibibytes(status, "VmRSS:") << 10, kibibytes(status, "VmHWM:") << 10);
     }
 
+    /** Returns the CPU time of all children of this process that have ended. */
+    static double cpuSecondsOfEndedChildren() throws IOException {
+        String stat = Files.readString(Path.of("/proc/self/stat"));
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+        return (Long.parseLong(fields[13]) + Long.parseLong(fields[14])) / TICKS_PER_SECOND;
+    }
+
     /** Waits for the process, and returns the last sample before its end. */
     static ProcessUsage untilExit(Process process) throws InterruptedException {
         ProcessUsage last = new ProcessUsage(0, 0, 0);

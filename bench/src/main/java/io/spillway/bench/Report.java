@@ -21,6 +21,7 @@ final class Report {
 
     private final Map<Subject, List<Double>> loads = new LinkedHashMap<>();
     private final Map<Subject, List<Double>> transfers = new LinkedHashMap<>();
+    private final Map<Subject, List<Double>> treeRows = new LinkedHashMap<>();
     private final Map<Subject, List<Double>> others = new LinkedHashMap<>();
     private final List<String> checks = new ArrayList<>();
     private long misses;
@@ -53,9 +54,17 @@ final class Report {
 
     /** The figures of one transfer across the long line. */
     void addTransfer(List<Figure> figures) {
+        addRow(transfers, figures);
+    }
+
+    void addTreeRow(List<Figure> figures) {
+        addRow(treeRows, figures);
+    }
+
+    private static void addRow(Map<Subject, List<Double>> rows, List<Figure> figures) {
         System.out.println(figures.stream().map(figure -> Figure.form(figure.value()) + " " + figure.unit())
                 .collect(Collectors.joining(", ", figures.getFirst().what() + ": ", "")));
-        figures.forEach(figure -> keep(transfers, figure));
+        figures.forEach(figure -> keep(rows, figure));
     }
 
     private static void keep(Map<Subject, List<Double>> rows, Figure figure) {
@@ -83,6 +92,9 @@ final class Report {
         text.append(table("load", COLUMNS, loads));
         if (!transfers.isEmpty()) {
             text.append('\n').append(table("transfer", LineMeter.COLUMNS, transfers));
+        }
+        if (!treeRows.isEmpty()) {
+            text.append('\n').append(table("tree", TreeMeter.COLUMNS, treeRows));
         }
         if (!others.isEmpty()) {
             text.append("\n| figure | rounds | |\n|---|---|---|\n");
@@ -112,7 +124,7 @@ final class Report {
     /** Comma-separated values with a line of names. */
     String csv() {
         StringBuilder text = new StringBuilder("what,unit,round,value\n");
-        for (Map<Subject, List<Double>> rows : List.of(loads, transfers, others)) {
+        for (Map<Subject, List<Double>> rows : List.of(loads, transfers, treeRows, others)) {
             rows.forEach((subject, values) -> {
                 for (int round = 0; round < values.size(); round++) {
                     text.append(String.format(Locale.ROOT, "\"%s\",%s,%d,%.6g%n", subject.what(), subject.unit(),
