@@ -91,6 +91,37 @@ public final class DecryptingReader {
         };
     }
 
+    /** Decrypts whole entries of one pack. For one thread. */
+    public interface EntryDecrypter {
+        /** @param fetched the bytes of the entry's {@link DecryptingReader#place} */
+        byte[] decrypt(PackEntry entry, byte[] fetched) throws CloudException;
+    }
+
+    /** Unwraps a pack's key once for many entries. */
+    public EntryDecrypter entries(CloudKey pack) throws CloudException {
+        Optional<DataKey> wrapped = dataKey(pack);
+        if (wrapped.isEmpty()) {
+            return (_, fetched) -> fetched;
+        }
+        EncryptedObject object = new EncryptedObject(pack, unwrap(wrapped.get(), pack));
+        return (entry, fetched) -> {
+            Sections section = section(entry);
+            byte[] clear = new byte[Math.toIntExact(entry.length())];
+            for (int at = 0; at < clear.length; at += Sections.BLOCK) {
+                Block block = section.atClear(at);
+                if (!object.decrypt(block, fetched, (int) (block.offset() - entry.offset()), clear, at)) {
+                    throw EncryptedObject.damaged(pack);
+                }
+            }
+            return clear;
+        };
+    }
+
+    /** The offset behind an entry of an encrypted pack. */
+    public static long encryptedEnd(PackEntry entry) {
+        return section(entry).end();
+    }
+
     private static Sections section(PackEntry entry) {
         return new Sections(entry.offset(), Math.toIntExact(entry.length()));
     }

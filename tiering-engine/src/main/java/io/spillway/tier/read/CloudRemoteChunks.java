@@ -1,10 +1,15 @@
 package io.spillway.tier.read;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjIntConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -56,6 +61,24 @@ public final class CloudRemoteChunks implements RemoteChunks {
     @Override
     public RemoteBytes open(RemoteCopy copy, ByteRange range) throws ObjectStoreException {
         return open(copy, range, UnaryOperator.identity());
+    }
+
+    @Override
+    public void readEach(List<RemoteCopy> copies, ObjIntConsumer<byte[]> receiver) throws ObjectStoreException {
+        for (List<Integer> indexes : IntStream.range(0, copies.size()).boxed().collect(Collectors
+                .groupingBy(index -> List.of(copies.get(index).target(), copies.get(index).fingerprint()))).values()) {
+            RemoteCopy first = copies.get(indexes.getFirst());
+            ReadableTarget target = target(first);
+            try {
+                var _ = new BatchReader(target.reader(), target.keys(), target.identity().prefix()).read(
+                        indexes.stream().map(copies::get).toList(),
+                        (bytes, index) -> receiver.accept(bytes, indexes.get(index)));
+            } catch (CloudException e) {
+                throw translated(first, e);
+            } catch (IOException e) {
+                throw new ObjectStoreException.Unavailable("the read was interrupted", Duration.ofSeconds(1), e);
+            }
+        }
     }
 
     @Override

@@ -2,9 +2,12 @@ package io.spillway.tier.read;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -62,6 +65,31 @@ class CloudRemoteChunksTest {
         assertThat(read(copy(), new ByteRange(0, LENGTH)))
                 .isEqualTo(Arrays.copyOfRange(object, OFFSET, OFFSET + LENGTH));
         assertThat(reader.asked()).hasSize(3);
+    }
+
+    @Test
+    void neighboursShareOneRequestThatResumes() throws Exception {
+        RemoteCopy whole = copy();
+        List<RemoteCopy> copies = IntStream.of(300, 100, 150).mapToObj(offset -> new RemoteCopy(whole.target(),
+                whole.fingerprint(), whole.bucket(), whole.key(), whole.version(), whole.etag(), offset, 50, 50)).toList();
+        byte[][] read = new byte[3][];
+        reader.breakNextRead(new CloudException.Unavailable("reset", Duration.ofSeconds(1)));
+
+        chunks.readEach(copies, (bytes, index) -> read[index] = bytes);
+
+        assertThat(read).isDeepEqualTo(new byte[][]{Arrays.copyOfRange(object, 300, 350),
+                Arrays.copyOfRange(object, 100, 150), Arrays.copyOfRange(object, 150, 200)});
+        assertThat(reader.asked()).hasSize(2);
+    }
+
+    @Test
+    void aBatchDeliversNothingOfAPackThatEndsEarly() throws Exception {
+        List<byte[]> read = new ArrayList<>();
+        reader.endEarly();
+
+        chunks.readEach(List.of(copy()), (bytes, _) -> read.add(bytes));
+
+        assertThat(read).isEmpty();
     }
 
     @Test

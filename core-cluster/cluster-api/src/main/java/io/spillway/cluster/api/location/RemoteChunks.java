@@ -2,7 +2,9 @@ package io.spillway.cluster.api.location;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ArchivedObjects;
@@ -49,6 +51,15 @@ public interface RemoteChunks {
     default Optional<Line> line(RemoteCopy copy) {
         return Optional.empty();
     }
+
+    /**
+     * Reads many small metachunks whole, with one request for each run of neighbours in a pack. A copy that is not
+     * delivered has to be {@linkplain #open opened}, which reports the cause.
+     *
+     * @param receiver gets the unverified bytes and the index of a copy, concurrently and only during this call
+     * @throws ObjectStoreException.Unavailable if a target is out of reach
+     */
+    default void readEach(List<RemoteCopy> copies, ObjIntConsumer<byte[]> receiver) throws ObjectStoreException {}
 
     /** Reads neighbours in one pack by one request, which ends with this metachunk. */
     default Span upTo(RemoteCopy last) {

@@ -1,0 +1,219 @@
+package io.spillway.tier.read;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.ObjIntConsumer;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudReader;
+import io.spillway.cloud.api.CloudReader.CloudContent;
+import io.spillway.cloud.api.CloudReader.ReadRange;
+import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.Generation;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
+import io.spillway.line.Lane;
+import io.spillway.line.Line;
+import io.spillway.line.Parts;
+import io.spillway.tier.encryption.DecryptingReader;
+import io.spillway.tier.encryption.EncryptionKeys;
+import io.spillway.tier.pack.BlockDecompressor;
+import io.spillway.tier.pack.BlockStream;
+
+/**
+ * Reads many small metachunks from one target. Each run of neighbours in a pack takes one request, and the requests run
+ * concurrently on the target's lane for downloads.
+ */
+public final class BatchReader {
+    /** Fetching this many unwanted bytes takes less time than another request. */
+    private static final int MAX_GAP = 64 << 10;
+    private static final int BUFFER_BYTES = 64 << 10;
+    /** A connection may break once in a while; a target that breaks each of them is unavailable. */
+    private static final int MAX_RESUMES = 2;
+
+    private final CloudReader target;
+    private final DecryptingReader decryption;
+    private final String prefix;
+
+    /** @param prefix of the target, with which the keys of its copies begin */
+    public BatchReader(CloudReader target, EncryptionKeys keys, String prefix) {
+        this.target = target;
+        this.decryption = new DecryptingReader(target, keys);
+        this.prefix = prefix;
+    }
+
+    /** @param end the offset behind the entry in its pack */
+    private record Entry(int index, RemoteCopy copy, long end) {}
+
+    private record Run(CloudRef pack, List<Entry> entries) {
+        long start() {
+            return entries.getFirst().copy().offset();
+        }
+
+        long end() {
+            return entries.getLast().end();
+        }
+    }
+
+    /**
+     * Delivers each copy that can be read, decrypted and decompressed. The caller verifies the checksums. It reads the
+     * other copies singly, which tries a second target or reports the damage.
+     *
+     * @param receiver gets the bytes and the index of a copy, concurrently on the threads of the requests
+     * @return the copies that must be restored from an archive class first
+     * @throws CloudException if the target is unavailable
+     */
+    public List<RemoteCopy> read(List<RemoteCopy> copies, ObjIntConsumer<byte[]> receiver)
+            throws CloudException, IOException {
+        Queue<RemoteCopy> archived = new ConcurrentLinkedQueue<>();
+        try (var requests = new Parts<>(target.line().map(Line::downloads).orElseGet(Lane::new),
+                CloudException.class)) {
+            for (Run run : findRuns(copies)) {
+                requests.start(run.end() - run.start(), slot -> {
+                    try {
+                        readRun(run, slot, receiver);
+                    } catch (CloudException.Archived _) {
+                        run.entries().forEach(entry -> archived.add(entry.copy()));
+                    } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt
+                            | CloudException.Refused _) {
+                        // The caller's single reads report the cause.
+                    }
+                });
+            }
+            requests.finish();
+        }
+        return List.copyOf(archived);
+    }
+
+    private List<Run> findRuns(List<RemoteCopy> copies) {
+        record PackId(String key, Optional<String> version, Optional<String> etag) {}
+        Map<PackId, List<Integer>> packs = new LinkedHashMap<>();
+        for (int index = 0; index < copies.size(); index++) {
+            RemoteCopy copy = copies.get(index);
+            if (copy.key().startsWith(prefix)) {
+                packs.computeIfAbsent(new PackId(copy.key(), copy.version(), copy.etag()), _ -> new ArrayList<>())
+                        .add(index);
+            }
+        }
+        List<Run> runs = new ArrayList<>();
+        packs.forEach((id, indexes) -> {
+            CloudRef pack = new CloudRef(new CloudKey(id.key().substring(prefix.length())),
+                    Generation.Exact.of(id.version(), id.etag().orElse("")));
+            boolean encrypted = DecryptingReader.decrypts(pack.key());
+            indexes.sort(Comparator.comparingLong(index -> copies.get(index).offset()));
+            long end = Long.MAX_VALUE;
+            for (int index : indexes) {
+                RemoteCopy copy = copies.get(index);
+                if (copy.offset() < end || copy.offset() - end > MAX_GAP) {
+                    runs.add(new Run(pack, new ArrayList<>()));
+                }
+                end = encrypted ? DecryptingReader.encryptedEnd(PackEntry.of(copy)) : copy.offset() + copy.stored();
+                runs.getLast().entries().add(new Entry(index, copy, end));
+            }
+        });
+        return runs;
+    }
+
+    private void readRun(Run run, Lane.Slot slot, ObjIntConsumer<byte[]> receiver) throws CloudException {
+        DecryptingReader.EntryDecrypter decrypter = decryption.entries(run.pack().key());
+        try (Request request = new Request(run, slot); BlockDecompressor decompressor = new BlockDecompressor()) {
+            for (Entry entry : run.entries()) {
+                RemoteCopy copy = entry.copy();
+                byte[] fetched = request.read(copy.offset(), entry.end());
+                try {
+                    receiver.accept(decompress(copy, decrypter.decrypt(PackEntry.of(copy), fetched), decompressor),
+                            entry.index());
+                } catch (CloudException.Corrupt | IOException _) {
+                    // A damaged entry does not affect its neighbours.
+                }
+            }
+            slot.succeeded();
+        }
+    }
+
+    private static byte[] decompress(RemoteCopy copy, byte[] stored, BlockDecompressor decompressor)
+            throws IOException {
+        if (copy.stored() == copy.length()) {
+            return stored;
+        }
+        ByteBuffer plain = ByteBuffer.allocate(Math.toIntExact(copy.length()));
+        var blocks = new BlockStream(new ByteArrayInputStream(stored), copy.length(), copy.stored(), decompressor);
+        while (blocks.next(plain)) {
+            // Each call appends one block.
+        }
+        return plain.array();
+    }
+
+    /** The request for one run. If it breaks off or straggles, another one continues at its offset. */
+    private final class Request implements AutoCloseable {
+        private final Run run;
+        private final Lane.Slot slot;
+        /** Holds the bytes before {@link #received}, up to its position. */
+        private final ByteBuffer buffer;
+        private long received;
+        private int resumes;
+        private CloudContent content;
+
+        Request(Run run, Lane.Slot slot) throws CloudException {
+            this.run = run;
+            this.slot = slot;
+            buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, run.end() - run.start()));
+            received = run.start();
+            content = open();
+        }
+
+        private CloudContent open() throws CloudException {
+            return slot.call(() -> target.open(run.pack(), ReadRange.of(received, run.end() - received)));
+        }
+
+        /** Reads a range of the pack that lies behind all earlier ones. */
+        byte[] read(long start, long end) throws CloudException {
+            byte[] bytes = new byte[Math.toIntExact(end - start)];
+            long at = start;
+            while (at < end) {
+                while (received <= at) {
+                    receive();
+                }
+                int count = (int) (Math.min(received, end) - at);
+                buffer.get(buffer.position() - (int) (received - at), bytes, (int) (at - start), count);
+                at += count;
+            }
+            return bytes;
+        }
+
+        private void receive() throws CloudException {
+            buffer.clear().limit((int) Math.min(buffer.capacity(), run.end() - received));
+            boolean reopen = slot.repeatAsStraggler();
+            try {
+                if (!reopen && !content.fill(buffer)) {
+                    throw new CloudException.Corrupt("pack " + run.pack().key() + " ends early");
+                }
+            } catch (CloudException.Unavailable e) {
+                if (++resumes > MAX_RESUMES) {
+                    throw e;
+                }
+                reopen = true;
+            }
+            received += buffer.position();
+            if (reopen && received < run.end()) {
+                content.close();
+                content = open();
+            }
+        }
+
+        @Override
+        public void close() {
+            content.close();
+        }
+    }
+}
