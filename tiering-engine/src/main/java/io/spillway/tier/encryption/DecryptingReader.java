@@ -64,11 +64,26 @@ public final class DecryptingReader {
 
     /** @param fetched begins with the entry's {@link #place} */
     public InputStream decrypting(CloudKey pack, PackEntry entry, InputStream fetched) throws CloudException {
+        return entries(pack).decrypt(entry, fetched);
+    }
+
+    /** Decrypts entries of one pack. For one thread. */
+    public interface EntryDecrypter {
+        /** @param fetched the entry's bytes in the target */
+        InputStream decrypt(PackEntry entry, InputStream fetched);
+    }
+
+    /** Unwraps a pack's key once for many entries. */
+    public EntryDecrypter entries(CloudKey pack) throws CloudException {
         Optional<DataKey> wrapped = dataKey(pack);
         if (wrapped.isEmpty()) {
-            return fetched;
+            return (_, fetched) -> fetched;
         }
         EncryptedObject object = new EncryptedObject(pack, unwrap(wrapped.get(), pack));
+        return (entry, fetched) -> decrypt(pack, object, entry, fetched);
+    }
+
+    private static InputStream decrypt(CloudKey pack, EncryptedObject object, PackEntry entry, InputStream fetched) {
         Sections section = section(entry);
         byte[] stored = section.storedBuffer();
         byte[] clear = section.clearBuffer();
@@ -88,32 +103,6 @@ public final class DecryptingReader {
                 position += block.length();
                 return ByteBuffer.wrap(clear, 0, block.length());
             }
-        };
-    }
-
-    /** Decrypts whole entries of one pack. For one thread. */
-    public interface EntryDecrypter {
-        /** @param fetched the bytes of the entry's {@link DecryptingReader#place} */
-        byte[] decrypt(PackEntry entry, byte[] fetched) throws CloudException;
-    }
-
-    /** Unwraps a pack's key once for many entries. */
-    public EntryDecrypter entries(CloudKey pack) throws CloudException {
-        Optional<DataKey> wrapped = dataKey(pack);
-        if (wrapped.isEmpty()) {
-            return (_, fetched) -> fetched;
-        }
-        EncryptedObject object = new EncryptedObject(pack, unwrap(wrapped.get(), pack));
-        return (entry, fetched) -> {
-            Sections section = section(entry);
-            byte[] clear = new byte[Math.toIntExact(entry.length())];
-            for (int at = 0; at < clear.length; at += Sections.BLOCK) {
-                Block block = section.atClear(at);
-                if (!object.decrypt(block, fetched, (int) (block.offset() - entry.offset()), clear, at)) {
-                    throw EncryptedObject.damaged(pack);
-                }
-            }
-            return clear;
         };
     }
 

@@ -1,7 +1,7 @@
 package io.spillway.tier.read;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.ObjIntConsumer;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudKey;
@@ -28,7 +27,10 @@ import io.spillway.line.Parts;
 import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.pack.BlockDecompressor;
+import io.spillway.tier.pack.BlockInput;
 import io.spillway.tier.pack.BlockStream;
+import io.spillway.tier.pack.Pack;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads many small metachunks from one target. Each run of neighbours in a pack takes one request, and the requests run
@@ -52,6 +54,17 @@ public final class BatchReader {
         this.prefix = prefix;
     }
 
+    /** It is called at most once for each copy, concurrently on the threads of the requests. */
+    public interface Receiver {
+        /**
+         * Takes one metachunk.
+         *
+         * @param clear valid during this call. If reading it fails, the copy counts as not delivered
+         * @throws IOException ends the whole read, unless reading {@code clear} has failed
+         */
+        void accept(int index, InputStream clear) throws IOException;
+    }
+
     /** @param end the offset behind the entry in its pack */
     private record Entry(int index, RemoteCopy copy, long end) {}
 
@@ -69,11 +82,10 @@ public final class BatchReader {
      * Delivers each copy that can be read, decrypted and decompressed. The caller verifies the checksums. It reads the
      * other copies singly, which tries a second target or reports the damage.
      *
-     * @param receiver gets the bytes and the index of a copy, concurrently on the threads of the requests
      * @return the copies that must be restored from an archive class first
      * @throws CloudException if the target is unavailable
      */
-    public List<RemoteCopy> read(List<RemoteCopy> copies, ObjIntConsumer<byte[]> receiver)
+    public List<RemoteCopy> read(List<RemoteCopy> copies, Receiver receiver)
             throws CloudException, IOException {
         Queue<RemoteCopy> archived = new ConcurrentLinkedQueue<>();
         try (var requests = new Parts<>(target.line().map(Line::downloads).orElseGet(Lane::new),
@@ -124,34 +136,63 @@ public final class BatchReader {
         return runs;
     }
 
-    private void readRun(Run run, Lane.Slot slot, ObjIntConsumer<byte[]> receiver) throws CloudException {
+    private void readRun(Run run, Lane.Slot slot, Receiver receiver) throws CloudException, IOException {
         DecryptingReader.EntryDecrypter decrypter = decryption.entries(run.pack().key());
         try (Request request = new Request(run, slot); BlockDecompressor decompressor = new BlockDecompressor()) {
+            ByteBuffer block = ByteBuffer.allocate(0);
             for (Entry entry : run.entries()) {
                 RemoteCopy copy = entry.copy();
-                byte[] fetched = request.read(copy.offset(), entry.end());
+                int blockBytes = (int) Math.min(copy.length(), Pack.BLOCK_BYTES);
+                block = block.capacity() < blockBytes ? ByteBuffer.allocate(blockBytes) : block;
+                var clear = new ClearEntry(copy,
+                        decrypter.decrypt(PackEntry.of(copy), request.range(copy.offset(), entry.end())), decompressor,
+                        block);
                 try {
-                    receiver.accept(decompress(copy, decrypter.decrypt(PackEntry.of(copy), fetched), decompressor),
-                            entry.index());
-                } catch (CloudException.Corrupt | IOException _) {
+                    receiver.accept(entry.index(), clear);
+                } catch (IOException e) {
                     // A damaged entry does not affect its neighbours.
+                    if (!clear.failed) {
+                        throw e;
+                    }
+                }
+                if (request.failure != null) {
+                    throw request.failure;
                 }
             }
             slot.succeeded();
         }
     }
 
-    private static byte[] decompress(RemoteCopy copy, byte[] stored, BlockDecompressor decompressor)
-            throws IOException {
-        if (copy.stored() == copy.length()) {
-            return stored;
+    /** Decompresses an entry with the buffer and the context that its run shares. */
+    private static final class ClearEntry extends BlockInput {
+        private final RemoteCopy copy;
+        private final InputStream stored;
+        private final BlockDecompressor decompressor;
+        private final ByteBuffer block;
+        private @Nullable BlockStream blocks;
+        private boolean failed;
+
+        ClearEntry(RemoteCopy copy, InputStream stored, BlockDecompressor decompressor, ByteBuffer block) {
+            this.copy = copy;
+            this.stored = stored;
+            this.decompressor = decompressor;
+            this.block = block;
         }
-        ByteBuffer plain = ByteBuffer.allocate(Math.toIntExact(copy.length()));
-        var blocks = new BlockStream(new ByteArrayInputStream(stored), copy.length(), copy.stored(), decompressor);
-        while (blocks.next(plain)) {
-            // Each call appends one block.
+
+        @Override
+        protected ByteBuffer nextBlock() throws IOException {
+            try {
+                if (blocks == null) {
+                    blocks = new BlockStream(stored, copy.length(), copy.stored(), decompressor);
+                }
+                boolean _ = blocks.next(block.clear());
+                return block.flip();
+            } catch (IOException e) {
+                failed = true;
+                block.limit(0);
+                throw e;
+            }
         }
-        return plain.array();
     }
 
     /** The request for one run. If it breaks off or straggles, another one continues at its offset. */
@@ -163,6 +204,7 @@ public final class BatchReader {
         private long received;
         private int resumes;
         private CloudContent content;
+        private @Nullable CloudException failure;
 
         Request(Run run, Lane.Slot slot) throws CloudException {
             this.run = run;
@@ -177,18 +219,26 @@ public final class BatchReader {
         }
 
         /** Reads a range of the pack that lies behind all earlier ones. */
-        byte[] read(long start, long end) throws CloudException {
-            byte[] bytes = new byte[Math.toIntExact(end - start)];
-            long at = start;
-            while (at < end) {
-                while (received <= at) {
-                    receive();
+        InputStream range(long start, long end) {
+            return new BlockInput() {
+                private long at = start;
+
+                @Override
+                protected ByteBuffer nextBlock() throws IOException {
+                    try {
+                        while (received <= at && at < end) {
+                            receive();
+                        }
+                    } catch (CloudException e) {
+                        failure = e;
+                        throw new IOException(e);
+                    }
+                    ByteBuffer bytes = buffer.slice(buffer.position() - (int) (received - at),
+                            (int) (Math.min(received, end) - at));
+                    at += bytes.remaining();
+                    return bytes;
                 }
-                int count = (int) (Math.min(received, end) - at);
-                buffer.get(buffer.position() - (int) (received - at), bytes, (int) (at - start), count);
-                at += count;
-            }
-            return bytes;
+            };
         }
 
         private void receive() throws CloudException {

@@ -72,7 +72,12 @@ public final class CloudRemoteChunks implements RemoteChunks {
             try {
                 var _ = new BatchReader(target.reader(), target.keys(), target.identity().prefix()).read(
                         indexes.stream().map(copies::get).toList(),
-                        (bytes, index) -> receiver.accept(bytes, indexes.get(index)));
+                        (index, clear) -> {
+                            byte[] bytes = new byte[Math.toIntExact(copies.get(indexes.get(index)).length())];
+                            if (clear.readNBytes(bytes, 0, bytes.length) == bytes.length) {
+                                receiver.accept(bytes, indexes.get(index));
+                            }
+                        });
             } catch (CloudException e) {
                 throw translated(first, e);
             } catch (IOException e) {
