@@ -93,7 +93,7 @@ class Bucket:
         for row in self._database.execute("SELECT * FROM garbage WHERE pack IS NOT NULL"):
             try:
                 note = Fields([checked(row)["note"]]).cbor()
-                if way_back := note.get("wayBack"):
+                for way_back in filter(None, [note.get("wayBack"), *note.get("moreWaysBack", [])]):
                     self._database.executemany("INSERT INTO recalled VALUES (?, ?, ?, ?, ?, ?)", (
                         (way_back["generation"]["version"], i, note["remote"]["target"], note["remote"]["key"], *place)
                         for i, place in enumerate(decode_places(way_back["entries"]))))

@@ -43,6 +43,7 @@ import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.DamageReport;
 import io.spillway.cluster.api.view.FaultTolerance;
+import io.spillway.cluster.directory.sqlite.DirectoryCounters;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.keys.AccountKeys;
 import io.spillway.notifications.Webhooks;
@@ -145,6 +146,10 @@ public final class StateMetrics {
         gauge("policies", "Active policies.", Map.of(Tags.empty(), sources.policies().count()));
         gauge("policies.paused", "Policies that are paused; S3 lifecycles that were paused together count as one.",
                 Map.of(Tags.empty(), sources.policies().paused().size()));
+        count("directory.commands", "Commands of the Raft log that this node has applied.", Tags.empty(),
+                DirectoryCounters.commands());
+        count("directory.statements", "SQL statements that this node has run on metadata.", Tags.empty(),
+                DirectoryCounters.statements());
         count("reads.uncounted",
                 "Reads that object.reads misses, because too many different objects were read within a minute.",
                 Tags.empty(), sources.uncountedReads().getAsLong());

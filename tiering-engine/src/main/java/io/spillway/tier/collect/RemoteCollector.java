@@ -362,7 +362,7 @@ public final class RemoteCollector {
             Optional<Instant> locked = locks.lockedUntil(container, bytes.remote());
             if (locked.isPresent()) {
                 garbage.defer(container, new RemoteBytes(note.id(), locked.get().truncatedTo(ChronoUnit.MILLIS),
-                        bytes.remote(), bytes.refusal(), bytes.wayBack()));
+                        bytes.remote(), bytes.refusal(), bytes.wayBack(), bytes.moreWaysBack()));
                 return new Count(0, 1);
             }
         }
@@ -415,7 +415,8 @@ public final class RemoteCollector {
             case LocalChunks _,ExpiredVersions _ ->
                 throw new IllegalArgumentException("the cluster removes what is here");
             case RemoteBytes bytes ->
-                new RemoteBytes(note.id(), later, bytes.remote(), Optional.empty(), bytes.wayBack());
+                new RemoteBytes(note.id(), later, bytes.remote(), Optional.empty(), bytes.wayBack(),
+                        bytes.moreWaysBack());
             case DeadBytes dead -> new DeadBytes(note.id(), later, dead.remote(), Optional.empty());
             case RemoteAttempt attempt -> later(attempt, later, Optional.empty(), Optional.empty());
         });

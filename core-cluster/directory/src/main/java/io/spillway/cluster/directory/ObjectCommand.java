@@ -1,8 +1,10 @@
 package io.spillway.cluster.directory;
 
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -137,6 +139,29 @@ public sealed interface ObjectCommand extends ContainerCommand {
         @Override
         public ContainerRef container() {
             return commit.container();
+        }
+    }
+
+    /**
+     * Commits objects whose writes were never begun, each on its own condition. Answers {@link Outcome.Each}. A quota
+     * refuses the whole command.
+     */
+    record ImportObjects(ContainerRef container, List<ImportObject> objects) implements ObjectCommand {
+        public ImportObjects {
+            objects = List.copyOf(objects);
+            Set<ObjectKey> keys = new HashSet<>();
+            Set<WriteId> writes = new HashSet<>();
+            for (ImportObject object : objects) {
+                if (!object.container().equals(container) || !keys.add(object.commit().head().key())
+                        || !writes.add(object.commit().write())) {
+                    throw new IllegalArgumentException("a batch needs one bucket, and distinct keys and writes");
+                }
+            }
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V26;
         }
     }
 

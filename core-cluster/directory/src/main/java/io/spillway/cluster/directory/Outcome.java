@@ -30,6 +30,13 @@ public sealed interface Outcome {
      */
     record Written(VersionId version, Instant modified, Optional<VersionId> publicId) implements Applied {}
 
+    /** The result for each object of a batch, in the command's order: {@link Written} or {@link Refused}. */
+    record Each(List<Outcome> outcomes) implements Applied {
+        public Each {
+            outcomes = List.copyOf(outcomes);
+        }
+    }
+
     /** A part was stored. */
     record PartStored(Instant modified) implements Applied {}
 

@@ -216,6 +216,33 @@ public sealed interface TieringCommand extends ContainerCommand {
         }
     }
 
+    /**
+    * Completes planned recalls of versions with one metachunk. Answers {@link Outcome.Taken}. The chunk files of an entry
+    * that is not taken become garbage. Its intent is abandoned if the version is gone, and is otherwise unchanged.
+    */
+    record CommitRecalls(ContainerRef container, List<RecalledVersion> versions,
+            Graces graces) implements TieringCommand {
+        public CommitRecalls {
+            versions = List.copyOf(versions);
+            if (versions.stream().map(RecalledVersion::write).distinct().count() < versions.size()) {
+                throw new IllegalArgumentException("each recalled version needs a write of its own");
+            }
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V26;
+        }
+    }
+
+    /**
+     * The local copy that a recall has made.
+     *
+     * @param write owns the chunk files; it is never begun, so the orphan sweep removes them after a crash
+     * @param metachunk has synced chunk files or inline bytes, and their checksums
+     */
+    record RecalledVersion(IntentId intent, WriteId write, Metachunk metachunk) {}
+
     /** Answers {@link Outcome.Advanced}. */
     record AdvanceIntent(ContainerRef container, Intent intent, TransitionState next,
             Graces graces) implements TieringCommand {}

@@ -198,11 +198,22 @@ public interface Candidates {
     * @param metadata the user's, in which {@link io.spillway.cluster.api.object.FileTimes} finds the time of the file
      * @param reads the counted ones, latest first; empty if there are none
      * @param retention of its lock, also one that is over
+     * @param manifest whether it is a Swift large object; empty if a node of format 25 answered
+     * @param storageClass as clients see it; empty if a node of format 25 answered
      */
     record Candidate(Generation generation, Instant created, Optional<Instant> lastRead, Optional<String> target,
             boolean local, boolean intended, Optional<Instant> stays, Tags tags, Optional<Instant> touched,
             Instant lockedUntil, Optional<StoragePolicyName> storagePolicy, Map<String, String> metadata,
-            Optional<List<Instant>> reads, Optional<ObjectLock.Retention> retention) {
+            Optional<List<Instant>> reads, Optional<ObjectLock.Retention> retention, Optional<Boolean> manifest,
+            Optional<String> storageClass) {
+        public boolean mayBeManifest() {
+            return manifest.orElse(true);
+        }
+
+        public boolean mayBeArchived() {
+            return storageClass.map(ObjectStat::isArchive).orElse(true);
+        }
+
         public List<Instant> readTimes() {
             return reads.orElse(List.of());
         }

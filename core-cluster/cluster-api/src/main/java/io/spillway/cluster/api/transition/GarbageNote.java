@@ -3,6 +3,7 @@ package io.spillway.cluster.api.transition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -28,9 +29,19 @@ public sealed interface GarbageNote {
      *
      * @param refusal why the target last refused the removal, which is tried again
      * @param wayBack if the object came back from there: its local copy is the only other one
+     * @param moreWaysBack of further objects that came back with it; from format level 26 on
      */
     record RemoteBytes(long id, Instant due, RemoteObject remote, Optional<String> refusal,
-            Optional<WayBack> wayBack) implements GarbageNote {}
+            Optional<WayBack> wayBack, Optional<List<WayBack>> moreWaysBack) implements GarbageNote {
+        public RemoteBytes(long id, Instant due, RemoteObject remote, Optional<String> refusal,
+                Optional<WayBack> wayBack) {
+            this(id, due, remote, refusal, wayBack, Optional.empty());
+        }
+
+        public List<WayBack> waysBack() {
+            return Stream.concat(wayBack.stream(), moreWaysBack.stream().flatMap(List::stream)).toList();
+        }
+    }
 
     /**
      * What points an object at the remote bytes again, should its local ones be lost with the node before the note is due.

@@ -4,13 +4,17 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -19,7 +23,9 @@ import io.spillway.cluster.directory.sqlite.Row;
 
 /** The facts of versions: of current ones for the policy evaluator, of others for those who empty a target. */
 final class CandidatePage {
-    private static final String COLUMNS = "SELECT " + VersionTable.COLUMNS + ", i.id ";
+    private static final String COLUMNS = "SELECT " + VersionTable.COLUMNS
+            + ", i.id, (SELECT value FROM attributes WHERE version=v.version),"
+            + " v.last_read IS NOT NULL AND EXISTS (SELECT 1 FROM heat WHERE version=v.version) ";
     private static final String INTENT = " LEFT JOIN intent i ON i.version=v.version AND i.open=1 ";
     private static final String QUERY = COLUMNS + "FROM version v" + INTENT;
 
@@ -46,7 +52,8 @@ final class CandidatePage {
     }
 
     static List<Candidate> after(Database file, byte[] after, int limit) {
-        return file.all(QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?", row -> read(file, row), after, limit);
+        return file.all(ReadTable.standIn(file) + QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?",
+                row -> read(file, row), after, limit);
     }
 
     /** Versions in the range for which the condition holds; the plus keeps SQLite from planning by its parts. */
@@ -62,11 +69,21 @@ final class CandidatePage {
 
     /** Versions {@code v}, by an index that the query names. */
     static List<Candidate> select(Database file, String from, String condition, List<Object> values) {
-        return file.allOnce(COLUMNS + from + INTENT + condition, row -> read(file, row), values);
+        return file.allOnce(ReadTable.standIn(file) + COLUMNS + from + INTENT + condition, row -> read(file, row),
+                values);
     }
 
     static Optional<Candidate> current(Database file, ObjectKey key) {
-        return file.one(QUERY + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1", row -> read(file, row), key.utf8());
+        return file.one(ReadTable.standIn(file) + QUERY + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1",
+                row -> read(file, row), key.utf8());
+    }
+
+    static List<Optional<Candidate>> current(Database file, List<ObjectKey> keys) {
+        Map<ObjectKey, Candidate> found = new HashMap<>();
+        file.allIn(ReadTable.standIn(file) + QUERY + "WHERE v.key IN", row -> read(file, row),
+                keys.stream().map(ObjectKey::utf8).toList())
+                .forEach(candidate -> found.put(candidate.generation().key(), candidate));
+        return keys.stream().map(key -> Optional.ofNullable(found.get(key))).toList();
     }
 
     /** A version whether it is current or not, or has expired. */
@@ -91,10 +108,21 @@ final class CandidatePage {
 
     private static Candidate read(Database file, Row row) throws SQLException {
         VersionRow version = VersionRow.read(row);
-        return candidate(file, version, row.bytesOrNull(10) != null);
+        return candidate(version, row.bytesOrNull(10) != null,
+                VersionTable.extras(version, row, 11).attributes(),
+                row.number(12) == 0 ? Optional.empty() : ReadTable.find(file, version));
     }
 
     static Candidate candidate(Database file, VersionRow version, boolean intended) {
+        return candidate(version, intended,
+                version.value().attributes() == 0
+                        ? ObjectAttributes.NONE
+                        : VersionTable.whole(file, version).head().attributes(),
+                ReadTable.find(file, version));
+    }
+
+    private static Candidate candidate( VersionRow version, boolean intended,
+            ObjectAttributes attributes, Optional<List<Instant>> reads) {
         return new Candidate(new Generation(version.key(), version.version(), version.size(), version.digest()),
                 Instant.ofEpochMilli(version.created()),
                 Optional.ofNullable(version.lastRead()).map(Instant::ofEpochMilli),
@@ -106,7 +134,9 @@ final class CandidatePage {
                 version.isMarker()
                         ? Optional.empty()
                         : Optional.of(new StoragePolicyName(version.value().policy())),
-                VersionTable.metadata(file, version), ReadTable.find(file, version),
-                version.value().lock().terms().retention());
+                attributes.metadata(), reads,
+                version.value().lock().terms().retention(),
+                Optional.of(attributes.system(ObjectFilters.MANIFEST).isPresent()),
+                Optional.of(Objects.requireNonNullElse(version.value().storageClass(), ObjectStat.STANDARD)));
     }
 }

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.change.ChangeLog.Page;
 import io.spillway.cluster.api.change.ChangeLog.Slot;
 import io.spillway.cluster.api.change.ChangeLog.Stamp;
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
@@ -28,6 +29,7 @@ import io.spillway.cluster.directory.StreamCommand.CarryOut;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * somebody follows, so that a container without followers pays nothing for them.
  */
 final class ChangeTable {
+    private static final RowWrite INSERT = RowWrite.into("INSERT", "change", 14);
     /** No client makes these changes, so a newer version that never came from a lost site is still awaited. */
     private static final Set<Change.Kind> UPKEEP = Set.of(Change.Kind.TIERED, Change.Kind.RELEASED,
             Change.Kind.RECALLED, Change.Kind.RESTORING, Change.Kind.RESTORED, Change.Kind.STORED);
@@ -55,7 +58,7 @@ final class ChangeTable {
 
     /** Writes the change whose number the header has just counted. */
     static void append(Transaction tx, Change.Kind kind, @Nullable VersionRow row, Optional<VersionRow> former) {
-        if (row != null && !(UPKEEP.contains(kind) && Exemptions.areReplicated(tx.file()))) {
+        if (row != null && !(UPKEEP.contains(kind) && tx.header().level.isAtLeast(FormatLevel.V25))) {
             // What a client writes now is no longer what never came from another site.
             StreamRow.arrived(tx, row.key(), row.publicId());
         }
@@ -66,7 +69,7 @@ final class ChangeTable {
 
     private static void insert(Transaction tx, Change.Kind kind, byte[] key, byte[] version, int slot, byte[] former,
             long size, String etag) {
-        tx.file().updateChecked("INSERT INTO change VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?)", tx.header().lastChange,
+        tx.file().writeChecked(INSERT, tx.header().lastChange,
                 tx.now(), kind.name(), key, version, slot, former, size, etag, tx.origin().by(),
                 tx.origin().way().name(), tx.origin().request().map(Origin.Request::id).orElse(""),
                 tx.origin().request().map(Origin.Request::address).orElse(""));

@@ -75,6 +75,7 @@ final class ContainerApplier {
             case ObjectCommand.CommitObject commit -> ObjectCommands.commit(tx, commit);
             case ObjectCommand.ImportObject imported ->
                 ObjectCommands.importObject(tx, imported);
+            case ObjectCommand.ImportObjects batch -> tx.inBatch(() -> ObjectCommands.importObjects(tx, batch));
             case ObjectCommand.EncryptObject encrypt -> ObjectCommands.encrypt(tx, encrypt);
             case ObjectCommand.ImportMarker marker -> ObjectCommands.importMarker(tx, marker);
             case FileCommand.SetDocument document -> SettingTable.store(tx, document);
@@ -103,7 +104,7 @@ final class ContainerApplier {
             case TieringCommand.NoteRestore restore -> ChangeTable.noteRestore(tx, restore);
             case TieringCommand.CountReads reads -> ReadTable.count(tx, reads);
             case TieringCommand.RetainVersions retain -> VersionLock.retain(tx, retain);
-            case TieringCommand.Stay stay -> VersionTable.stay(tx, stay);
+            case TieringCommand.Stay stay -> tx.inBatch(() -> VersionTable.stay(tx, stay));
             case TieringCommand.ChangeStoragePolicy change -> VersionTable.changeStoragePolicy(tx, change);
             case TieringCommand.NoteReview(_, Review review) -> ReviewTable.store(tx, review);
             case StreamCommand.Follow(_, String follower) -> {
@@ -147,7 +148,7 @@ final class ContainerApplier {
                 }
                 yield new Outcome.Done();
             }
-            case UpkeepCommand.SettleGarbage settle -> GarbageTable.settle(tx, settle);
+            case UpkeepCommand.SettleGarbage settle -> tx.inBatch(() -> GarbageTable.settle(tx, settle));
             case UpkeepCommand.ExpectCopies expect -> new Outcome.Drawn(GarbageTable.expect(tx, expect));
             case UpkeepCommand.TakeCopies take -> MetachunkTable.takeCopies(tx, take);
             case UpkeepCommand.DeferGarbage defer -> GarbageTable.defer(tx, defer);
@@ -159,12 +160,13 @@ final class ContainerApplier {
             case StreamCommand.DropLeftBehind drop -> ExpiredTable.dropLeftBehind(tx, drop);
             case TieringCommand.DropExpired drop -> ExpiredTable.drop(tx, drop);
             case TieringCommand.AllowExpiry allow -> ExpiryBrake.allow(tx, allow);
-            case TieringCommand.PlanIntents plan -> IntentCommands.plan(tx, plan);
+            case TieringCommand.PlanIntents plan -> tx.inBatch(() -> IntentCommands.plan(tx, plan));
             case TieringCommand.ExpectPack expect -> new Outcome.Drawn(GarbageTable.expect(tx, expect));
-            case TieringCommand.CommitPack commit -> IntentCommands.commit(tx, commit);
+            case TieringCommand.CommitPack commit -> tx.inBatch(() -> IntentCommands.commit(tx, commit));
             case TieringCommand.Repack repack -> IntentCommands.repack(tx, repack);
             case TieringCommand.MoveCopy copy -> IntentCommands.moveCopy(tx, copy);
-            case TieringCommand.ReleaseIntents release -> IntentCommands.release(tx, release);
+            case TieringCommand.ReleaseIntents release -> tx.inBatch(() -> IntentCommands.release(tx, release));
+            case TieringCommand.CommitRecalls recalls -> tx.inBatch(() -> RecallCommit.apply(tx, recalls));
             case TieringCommand.AdvanceIntent advance -> IntentCommands.advance(tx, advance);
             case UpkeepCommand.RecordBackup backup -> Backups.record(tx, backup);
             case UpkeepCommand.StartJournal _ -> BackupJournal.start(tx);
@@ -195,7 +197,8 @@ final class ContainerApplier {
 
     private static boolean isWrite(ContainerCommand command) {
         return switch (command) {
-            case StreamCommand.ApplyDivergent _,ObjectCommand.MoveObject _ -> true;
+            case StreamCommand.ApplyDivergent _,ObjectCommand.MoveObject _,ObjectCommand.ImportObjects _ -> true;
+            case TieringCommand.CommitRecalls _ -> false;
             case HistoryCommand.RecreateFile _,HistoryCommand.ReopenFile _,HistoryCommand.PurgeHistory _ -> false;
             case HistoryCommand _ -> true;
             case TieringCommand.NoteRestore _,TieringCommand.CountReads _,TieringCommand.RetainVersions _ -> true;

@@ -23,16 +23,19 @@ import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.FileCommand.CreateFile;
 import io.spillway.cluster.directory.HistoryCommand;
+import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.ObjectCommand.DeleteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.StreamCommand.TakeLate;
 import io.spillway.cluster.directory.StreamCommand.TakeSection;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.TieringCommand.CommitPack;
 import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
 import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.TieringCommand.ReleaseIntents;
 import io.spillway.cluster.directory.TieringCommand.Repack;
+import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
 import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
@@ -139,7 +142,9 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     /** These change many versions, and are hardly ever refused. */
     private static boolean isLarge(ContainerCommand command) {
         return command instanceof PlanIntents || command instanceof CommitPack || command instanceof ReleaseIntents
-                || command instanceof Repack || command instanceof HistoryCommand.RollBack;
+                || command instanceof Repack || command instanceof HistoryCommand.RollBack
+                || command instanceof TieringCommand.CommitRecalls || command instanceof ObjectCommand.ImportObjects
+                || command instanceof UpkeepCommand.SettleGarbage;
     }
 
     /** The outcomes, encoded, in the operations' order, with the bucket's pending work and usage afterwards. */

@@ -34,6 +34,7 @@ import io.spillway.cluster.api.transition.Candidates.Placed;
 import io.spillway.cluster.api.transition.Candidates.Standing;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.DueIntents;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Expiry.Expired;
 import io.spillway.cluster.api.transition.Garbage;
@@ -201,6 +202,9 @@ public interface ContainerReads extends HistoryReads {
     List<Cohort> cohorts(long after, int limit);
 
     List<Intent> openIntents(Optional<IntentId> after, int limit);
+
+    /** Nodes of format 25 do not answer this query, so only a member of the bucket's group may make it. */
+    DueIntents dueIntents(Optional<IntentId> after, int limit, Instant releasedBy);
 
     List<Candidate> candidates(Optional<ObjectKey> after, int limit);
 

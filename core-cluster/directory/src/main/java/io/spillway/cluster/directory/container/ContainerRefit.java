@@ -211,20 +211,31 @@ public final class ContainerRefit {
         List<GarbageNote> page = GarbageTable.remoteDue(tx.file(), Long.MAX_VALUE, Long.MAX_VALUE, after, PAGE);
         while (!page.isEmpty()) {
             for (GarbageNote note : page) {
-                if (note instanceof GarbageNote.RemoteBytes bytes && bytes.wayBack().isPresent()
-                        && note.due().isAfter(made)) {
-                    GarbageNote.WayBack wayBack = bytes.wayBack().get();
-                    IntentCommands.generation(tx, wayBack.generation())
-                            .filter(version -> version.value().placement() == Placement.LOCAL
-                                    && isLost(tx.file(), version.raw(), manner.volumes()))
-                            .ifPresent(version -> {
-                                IntentCommands.giveUpMove(tx, version.version());
-                                Relocation.backToRemote(tx, version, bytes, wayBack);
-                            });
+                if (note instanceof GarbageNote.RemoteBytes bytes && note.due().isAfter(made)) {
+                    takeWaysBack(tx, bytes, manner.volumes());
                 }
             }
             after = Optional.of(page.getLast());
             page = GarbageTable.remoteDue(tx.file(), Long.MAX_VALUE, Long.MAX_VALUE, after, PAGE);
+        }
+    }
+
+    /** The note goes on keeping the pack unless all of its versions point there again. */
+    private static void takeWaysBack(Transaction tx, GarbageNote.RemoteBytes note, VolumesAtHand volumes) {
+        int left = note.waysBack().size();
+        for (GarbageNote.WayBack wayBack : note.waysBack()) {
+            Optional<VersionRow> lost = IntentCommands.generation(tx, wayBack.generation())
+                    .filter(version -> version.value().placement() == Placement.LOCAL
+                            && isLost(tx.file(), version.raw(), volumes));
+            if (lost.isPresent()) {
+                long pack = GarbageTable.pack(tx.file(), note);
+                IntentCommands.giveUpMove(tx, lost.get().version());
+                Relocation.backToRemote(tx, lost.get(), pack, wayBack);
+                if (--left == 0) {
+                    PackTable.settle(tx, pack, Optional.empty());
+                    GarbageTable.forget(tx, note.id());
+                }
+            }
         }
     }
 

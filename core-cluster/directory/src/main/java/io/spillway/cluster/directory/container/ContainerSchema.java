@@ -197,7 +197,7 @@ final class ContainerSchema {
     }
 
     private static List<String> level26() {
-        return Stream.concat(Stream.of(HistoryNotes.SCHEMA), BackupJournal
+        return Stream.concat(Stream.of(HistoryNotes.SCHEMA, IntentTable.OPEN_BY_ID), BackupJournal
                 .stop("heat", "history", "history_activity", "history_batch", "protection", "unprotected").stream())
                 .toList();
     }

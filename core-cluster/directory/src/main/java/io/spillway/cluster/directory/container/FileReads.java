@@ -37,6 +37,7 @@ import io.spillway.cluster.api.transition.Candidates.Placed;
 import io.spillway.cluster.api.transition.Candidates.Standing;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.DueIntents;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Expiry.Expired;
 import io.spillway.cluster.api.transition.Garbage;
@@ -129,12 +130,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Optional<Metachunk>> only(List<VersionId> versions) {
-        return versions.stream().map(this::only).toList();
-    }
-
-    private Optional<Metachunk> only(VersionId version) {
-        List<Metachunk> all = MetachunkTable.of(file, Ids.raw(version));
-        return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
+        return MetachunkTable.only(file, versions);
     }
 
     @Override
@@ -417,6 +413,11 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     }
 
     @Override
+    public DueIntents dueIntents(Optional<IntentId> after, int limit, Instant releasedBy) {
+        return IntentTable.due(file, after.orElse(null), limit, releasedBy);
+    }
+
+    @Override
     public List<Candidate> candidates(Optional<ObjectKey> after, int limit) {
         return CandidatePage.after(file, after.map(ObjectKey::utf8).orElse(new byte[0]), limit);
     }
@@ -570,7 +571,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Optional<Candidate>> candidates(List<ObjectKey> keys) {
-        return keys.stream().map(this::candidate).toList();
+        return CandidatePage.current(file, keys);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 
 /**
  * The index of {@link FileTimes}: a row for each current version whose metadata names another time than the one it was created with. It
@@ -21,6 +22,7 @@ final class FileTimeTable {
     static final String TIME = "coalesce((SELECT time FROM file_time WHERE version=v.version), v.created)";
     /** Versions that one command indexes: some milliseconds, for which writers wait. */
     private static final int PAGE = 500;
+    private static final RowWrite REPLACE = RowWrite.into("REPLACE", "file_time", 3);
 
     private FileTimeTable() {}
 
@@ -38,7 +40,7 @@ final class FileTimeTable {
     static void insert(Transaction tx, VersionRow version, Map<String, String> metadata) {
         if (tx.header().level.isAtLeast(FormatLevel.V24)) {
             FileTimes.mtime(metadata).map(Instant::toEpochMilli).filter(time -> time != version.created())
-                    .ifPresent(time -> tx.file().update("REPLACE INTO file_time VALUES (?,?,?)", version.raw(),
+                    .ifPresent(time -> tx.file().write(REPLACE, version.raw(),
                             version.utf8(), time));
         }
     }

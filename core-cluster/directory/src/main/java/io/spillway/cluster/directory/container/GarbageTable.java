@@ -13,6 +13,7 @@ import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState.Attempt;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.ExpectPack;
@@ -23,6 +24,7 @@ import io.spillway.cluster.directory.UpkeepCommand.SettleGarbage;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /** Notes of bytes that are garbage, or may become it: written before anything can be lost sight of. */
@@ -32,6 +34,7 @@ final class GarbageTable {
     private static final String SELECT = "SELECT id, due, ends, write, pack, position, note, crc FROM garbage ";
 
     private static final byte[] NO_WRITE = {};
+    private static final RowWrite INSERT = RowWrite.into("INSERT", "garbage", 8);
 
     private GarbageTable() {}
 
@@ -98,6 +101,15 @@ final class GarbageTable {
                 null, pack);
     }
 
+    /** Keeps a pack for versions that were recalled from it together, with one note for all. */
+    static void noteRecalled(Transaction tx, long pack, List<GarbageNote.WayBack> versions, long due) {
+        RemoteObject remote = PackTable.leave(tx, pack, new PackTable.Share(versions.size(),
+                versions.stream().mapToLong(version -> PackEntry.bytes(version.entries())).sum()));
+        insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
+                Optional.of(versions.getFirst()),
+                Optional.of(versions.subList(1, versions.size())).filter(more -> !more.isEmpty())), null, pack);
+    }
+
     /** Of versions that have come to stand in another target for good. */
     static void noteFormer(Transaction tx, long pack, long versions, long due) {
         RemoteObject remote = PackTable.join(tx, pack, versions);
@@ -160,7 +172,7 @@ final class GarbageTable {
 
     static void insert(Transaction tx, GarbageNote note, byte @Nullable [] write, @Nullable Long pack) {
         long due = note.due().toEpochMilli();
-        tx.file().updateChecked("INSERT INTO garbage VALUES (?,?,?,?,?,?,?,?)", note.id(), due, due - tx.lag(), write,
+        tx.file().writeChecked(INSERT, note.id(), due, due - tx.lag(), write,
                 pack, tx.header().lastChange,
                 Cbor.encode(note, GarbageNote.class));
     }
@@ -172,9 +184,11 @@ final class GarbageTable {
 
     private static void settle(Transaction tx, long id, Stored note, Optional<Instant> deadUntil) {
         if (note.write != null) {
+            List<byte[]> writes = new ArrayList<>();
             for (int at = 0; at < note.write.length; at += Ids.BYTES) {
-                WriteTable.release(tx, Arrays.copyOfRange(note.write, at, at + Ids.BYTES));
+                writes.add(Arrays.copyOfRange(note.write, at, at + Ids.BYTES));
             }
+            WriteTable.release(tx, writes);
         }
         if (note.pack != null) {
             PackTable.settle(tx, note.pack, deadUntil);
@@ -211,7 +225,7 @@ final class GarbageTable {
                 .flatMap(stored -> switch (Cbor.decode(stored.note, GarbageNote.class)) {
                     case GarbageNote.RemoteBytes bytes when !bytes.remote().equals(object) ->
                         Optional.of(new GarbageNote.RemoteBytes(id, bytes.due(), object, bytes.refusal(),
-                                bytes.wayBack()));
+                                bytes.wayBack(), bytes.moreWaysBack()));
                     case GarbageNote.DeadBytes dead when !dead.remote().equals(object) ->
                         Optional.of(new GarbageNote.DeadBytes(id, dead.due(), object, dead.refusal()));
                     case GarbageNote _ -> Optional.empty();

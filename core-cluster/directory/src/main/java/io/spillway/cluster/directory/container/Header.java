@@ -74,6 +74,8 @@ final class Header {
     ProtectionRow protection;
     /** Whether this transaction has touched a settings document. */
     boolean newDocuments;
+    /** Changes of the reverse directory that the running batch has yet to write; null outside a batch. */
+    HeldTable.@Nullable Pending pendingHoldings;
 
     private Header(ContainerRef ref, AccountName account, ContainerName name, LogPosition applied, long time,
             State state) {

@@ -3,11 +3,16 @@ package io.spillway.cluster.directory.container;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 
@@ -21,6 +26,8 @@ import io.spillway.cluster.directory.Holding;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
+
 /**
  * The container's reverse directory: its metachunks by volume. It is derived from their rows and written in the same transaction. Adding
  * and removing are idempotent, so the fill of an older or restored file needs no coordination with writes.
@@ -33,30 +40,85 @@ final class HeldTable {
     /** Two ids and six small numbers; the policy's name follows. */
     private static final int KEY_BYTES = 38;
     private static final HexFormat HEX = HexFormat.of();
+    private static final RowWrite INSERT = RowWrite.into("INSERT OR IGNORE", "held", 3);
+    private static final RowWrite DELETE = RowWrite.delete("held", "holding owner idx");
 
     private HeldTable() {}
 
+    /** Collects the additions or removals of a batch, so that each holding's totals are written once. */
+    static final class Pending {
+        private final Map<ByteBuffer, List<Entry>> byHolding = new LinkedHashMap<>();
+        private boolean adding;
+
+        private record Entry(MetachunkTable.Stored row, Holding share) {}
+
+        private void note(Transaction tx, MetachunkTable.Stored row, Holding share, boolean adds) {
+            if (adds != adding) {
+                flush(tx);
+                adding = adds;
+            }
+            byHolding.computeIfAbsent(ByteBuffer.wrap(key(share)), _ -> new ArrayList<>()).add(new Entry(row, share));
+        }
+
+        void flush(Transaction tx) {
+            byHolding.values().forEach(entries -> {
+                long id = findOrCreate(tx, key(entries.getFirst().share));
+                Set<Position> present = new HashSet<>(tx.file().allIn(
+                        "SELECT owner, idx FROM held WHERE holding=? AND owner IN",
+                        row -> new Position(HEX.formatHex(row.bytes(1)), row.integer(2)),
+                        entries.stream().map(entry -> entry.row.owner()).toList(), id));
+                List<Holding> changed = new ArrayList<>();
+                for (Entry entry : entries) {
+                    var position = new Position(HEX.formatHex(entry.row.owner()), entry.row.index());
+                    if (adding ? present.add(position) : present.remove(position)) {
+                        tx.file().write(adding ? INSERT : DELETE, id, entry.row.owner(), entry.row.index());
+                        changed.add(entry.share);
+                    }
+                }
+                count(tx, id, changed, adding ? 1 : -1);
+                dropIfEmpty(tx, id);
+            });
+            byHolding.clear();
+        }
+    }
+
     static void add(Transaction tx, MetachunkTable.Stored row) {
         for (Holding share : shares(tx, row)) {
-            byte[] key = key(share);
-            long id = find(tx, key).orElseGet(() -> {
-                tx.file().update("INSERT OR IGNORE INTO holding VALUES (NULL,?,0,0,0,0)", key);
-                return find(tx, key).orElse(0L);
-            });
-            count(tx, id, share,
-                    tx.file().update("INSERT OR IGNORE INTO held VALUES (?,?,?)", id, row.owner(), row.index()));
+            Pending pending = tx.header().pendingHoldings;
+            if (pending != null) {
+                pending.note(tx, row, share, /* adds= */ true);
+            } else {
+                long id = findOrCreate(tx, key(share));
+                count(tx, id, List.of(share),
+                        tx.file().update("INSERT OR IGNORE INTO held VALUES (?,?,?)", id, row.owner(), row.index()));
+            }
         }
     }
 
     static void remove(Transaction tx, MetachunkTable.Stored row) {
         for (Holding share : shares(tx, row)) {
-            find(tx, key(share)).ifPresent(id -> {
-                count(tx, id, share, -tx.file().update("DELETE FROM held WHERE holding=? AND owner=? AND idx=?", id,
-                        row.owner(), row.index()));
-                tx.file().update("DELETE FROM holding WHERE id=?1 AND NOT EXISTS (SELECT 1 FROM held WHERE holding=?1)",
-                        id);
-            });
+            Pending pending = tx.header().pendingHoldings;
+            if (pending != null) {
+                pending.note(tx, row, share, /* adds= */ false);
+            } else {
+                find(tx, key(share)).ifPresent(id -> {
+                    count(tx, id, List.of(share), -tx.file().update(
+                            "DELETE FROM held WHERE holding=? AND owner=? AND idx=?", id, row.owner(), row.index()));
+                    dropIfEmpty(tx, id);
+                });
+            }
         }
+    }
+
+    private static long findOrCreate(Transaction tx, byte[] key) {
+        return find(tx, key).orElseGet(() -> {
+            tx.file().update("INSERT OR IGNORE INTO holding VALUES (NULL,?,0,0,0,0)", key);
+            return find(tx, key).orElse(0L);
+        });
+    }
+
+    private static void dropIfEmpty(Transaction tx, long id) {
+        tx.file().update("DELETE FROM holding WHERE id=?1 AND NOT EXISTS (SELECT 1 FROM held WHERE holding=?1)", id);
     }
 
     private static List<Holding> shares(Transaction tx, MetachunkTable.Stored row) {
@@ -70,11 +132,18 @@ final class HeldTable {
         return tx.file().one("SELECT id FROM holding WHERE key=?", row -> row.number(1), key);
     }
 
-    private static void count(Transaction tx, long id, Holding share, long times) {
+    private static void count(Transaction tx, long id, List<Holding> shares, long times) {
+        long bytes = 0;
+        long metachunks = 0;
+        long objectBytes = 0;
+        for (Holding share : shares) {
+            bytes += share.bytes();
+            metachunks += share.metachunks();
+            objectBytes += share.objectBytes();
+        }
         tx.file().update("""
                 UPDATE holding SET chunks=chunks+?, bytes=bytes+?, metachunks=metachunks+?, object_bytes=object_bytes+?
-                WHERE id=?""", times, times * share.bytes(), times * share.metachunks(), times * share.objectBytes(),
-                id);
+                WHERE id=?""", times * shares.size(), times * bytes, times * metachunks, times * objectBytes, id);
     }
 
     private static byte[] key(Holding holding) {

@@ -59,14 +59,18 @@ final class IntentCommands {
 
     static Outcome plan(Transaction tx, PlanIntents command) {
         List<IntentId> planned = new ArrayList<>();
+        List<Generation> wanted = command.plans().stream().map(Plan::generation).toList();
+        var rows = BatchRows.ofVersions(tx, wanted);
+        Set<VersionId> free = IntentTable.withoutOpen(tx.file(), wanted.stream().map(Generation::version).toList());
         try (var intents = new IntentTable.Writer(tx)) {
             for (Plan plan : command.plans()) {
                 // A version that was renamed since it was selected has to be selected again.
-                Optional<VersionRow> version = generation(tx, plan.generation())
+                Optional<VersionRow> version = rows.takeVersion(plan.generation())
                         .filter(row -> row.key().equals(plan.generation().key()));
                 if (version.isPresent() && version.get().value().metachunks() > 0
                         && startsFrom(tx, version.get(), command)
-                        && isFree(tx, intents, version.get(), command.movement())) {
+                        && (free.remove(version.get().version())
+                                || isFree(tx, intents, version.get(), command.movement()))) {
                     var intent = new Intent(plan.intent(), command.container(), plan.generation(), command.cause(),
                             command.movement(), tx.instant(), new Planned());
                     intents.insert(intent);
@@ -97,13 +101,15 @@ final class IntentCommands {
         List<IntentId> taken = new ArrayList<>();
         Share live = Share.NONE;
         try (var intents = new IntentTable.Writer(tx)) {
+            var rows = BatchRows.ofIntents(tx, intents, command.intents());
             for (int i = 0; i < command.intents().size(); i++) {
-                Optional<IntentTable.Stored> stored = intents.stored(command.intents().get(i));
+                Optional<IntentTable.Stored> stored = rows.takeIntent(command.intents().get(i));
                 Optional<Intent> intent = stored.map(IntentTable.Stored::intent)
                         .filter(found -> found.state() instanceof Planned && found.movement() instanceof Movement.Tier);
-                Optional<VersionRow> version = intent.flatMap(found -> generation(tx, found.generation()));
+                Optional<VersionRow> version = intent.flatMap(found -> rows.takeVersion(found.generation()));
                 if (version.isPresent() && version.get().value().metachunks() == 1) {
-                    Relocation.Tiered tiered = Relocation.toTarget(by(tx, intent.get()), version.get(), pack,
+                    Relocation.Tiered tiered = Relocation.toTarget(by(tx, intent.get()), version.get(),
+                            rows.takeMetachunks(version.get()), pack,
                             List.of(command.places().get(i)), (Movement.Tier) intent.get().movement());
                     intents.commit(stored.orElseThrow(),
                             at(intent.get(), new Committed(command.remote(), command.evidence(),
@@ -212,15 +218,18 @@ final class IntentCommands {
         Map<Long, Long> left = new TreeMap<>();
         var released = new GarbageTable.Released();
         try (var intents = new IntentTable.Writer(tx)) {
+            var rows = BatchRows.ofIntents(tx, intents, command.intents());
             for (IntentId id : command.intents()) {
-                Optional<IntentTable.Stored> stored = intents.stored(id)
+                Optional<IntentTable.Stored> stored = rows.takeIntent(id)
                         .filter(found -> found.change() <= tx.header().backupSequence);
                 // A version that went has taken its committed intent along.
                 if (stored.isPresent() && stored.get().intent().state() instanceof Committed committed
                         && committed.remote().key().equals(command.remoteKey())) {
                     Intent intent = stored.get().intent();
-                    Relocation.toRemote(by(tx, intent), generation(tx, intent.generation()).orElseThrow(),
-                            (Movement.Tier) intent.movement(), released);
+                    VersionRow version = rows.takeVersion(intent.generation()).orElseThrow();
+                    var tier = (Movement.Tier) intent.movement();
+                    Relocation.toRemote(by(tx, intent), version, rows.takeMetachunks(version), tier.target(),
+                            tier.storageClass(), released);
                     intents.store(stored.get(), at(intent, committed.release(command.again())));
                     committed.former().ifPresent(former -> left.merge(former.pack(), 1L, Long::sum));
                     taken.add(id);
@@ -355,7 +364,7 @@ final class IntentCommands {
     }
 
     /** The same transaction for the log: whoever wanted the move has caused what comes of it. */
-    private static Transaction by(Transaction tx, Intent intent) {
+    static Transaction by(Transaction tx, Intent intent) {
         return switch (intent.cause()) {
             case Cause.ByRule rule -> tx.by(new Origin("policy " + rule.policy(), Origin.Way.RULE));
             case Cause.ByRequest _ -> tx;

@@ -3,11 +3,19 @@ package io.spillway.cluster.directory.container;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Cohort.Course;
+import io.spillway.cluster.api.transition.DueIntents;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
@@ -19,6 +27,7 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /** Rows of intents: at most one open one of a version, and of those that are over the latest. Their cohorts hold the most of them. */
@@ -26,6 +35,13 @@ final class IntentTable {
     private static final String SELECT = """
             SELECT id, version, open, planned, change_sequence, cohort, body, crc FROM intent
             """;
+    private static final String COLUMNS = "id version open planned change_sequence cohort body crc";
+    private static final RowWrite INSERT = RowWrite.into("INSERT", "intent", 8);
+    private static final RowWrite COMMIT = RowWrite.update("intent", COLUMNS, "id", "change_sequence cohort crc");
+    private static final RowWrite UPDATE = RowWrite.update("intent", COLUMNS, "id", "open cohort crc");
+    private static final RowWrite DELETE = RowWrite.delete("intent", "id");
+    /** Without this index, a page of open intents costs a scan of the finished ones. */
+    static final String OPEN_BY_ID = "CREATE INDEX intent_pending ON intent (id) WHERE open = 1";
 
     private IntentTable() {}
 
@@ -60,6 +76,8 @@ final class IntentTable {
     static final class Writer implements AutoCloseable {
         private final Transaction tx;
         private final Cohorts cohorts;
+        /** The intents that have ended, and whose predecessors are yet to be deleted. */
+        private final Map<VersionId, Intent> ended = new LinkedHashMap<>();
 
         Writer(Transaction tx) {
             this.tx = tx;
@@ -68,6 +86,10 @@ final class IntentTable {
 
         Optional<Stored> stored(IntentId id) {
             return rows(tx.file(), cohorts, "WHERE id=?", Ids.raw(id)).stream().findFirst();
+        }
+
+        List<Stored> stored(List<IntentId> ids) {
+            return rowsIn(tx.file(), cohorts, "WHERE id IN", ids.stream().map(Ids::raw).toList());
         }
 
         Optional<Stored> open(byte[] version) {
@@ -79,7 +101,7 @@ final class IntentTable {
         }
 
         void insert(Intent intent) {
-            write("INSERT INTO intent VALUES (?,?,?,?,?,?,?,?)", intent, 0);
+            write(INSERT, intent, 0);
         }
 
         /** Stores a commit, with the change that it wrote. A protecting copy has nothing to release, so its intent goes. */
@@ -90,35 +112,50 @@ final class IntentTable {
             }
             leave(former);
             // It stays open, so its index need not be written.
-            write("UPDATE intent SET change_sequence=?5, cohort=?6, crc=?8 WHERE id=?1", committed, change);
+            write(COMMIT, committed, change);
         }
 
         /** Stores a state that follows this one. One that is over also replaces what was over before of the same version. */
         void store(Stored former, Intent intent) {
             update(former, intent);
             if (former.isOpen() && !(intent.state() instanceof TransitionState.Open)) {
-                boolean abandoned = intent.state() instanceof TransitionState.Abandoned;
-                if (abandoned) {
+                if (intent.state() instanceof TransitionState.Abandoned) {
                     VersionTable.touch(tx, intent.generation());
                 }
-                for (Stored over : rows(tx.file(), cohorts, "WHERE version=? AND open=0 AND id<>?",
-                        Ids.raw(intent.generation().version()), Ids.raw(intent.id()))) {
-                    // After an abandoned intent, the row that tells why the bytes are where they are stays.
-                    if (!abandoned || over.intent.state() instanceof TransitionState.Abandoned) {
-                        delete(over);
-                    }
+                ended.put(intent.generation().version(), intent);
+                if (!tx.file().isInBatch()) {
+                    deletePredecessors();
                 }
             }
         }
 
+        private void deletePredecessors() {
+            // Most versions have only the row that has just ended, which the index shows without reading it.
+            List<byte[]> others = new ArrayList<>(tx.file().allIn("SELECT id FROM intent WHERE version IN",
+                    row -> row.bytes(1), ended.keySet().stream().map(Ids::raw).toList()));
+            Set<String> own = ended.values().stream().map(intent -> intent.id().value()).collect(Collectors.toSet());
+            others.removeIf(id -> own.contains(Ids.hex(id)));
+            List<Stored> older = rowsIn(tx.file(), cohorts, "WHERE open=0 AND id IN", others);
+            older.sort(Comparator.comparing(stored -> stored.intent.planned()));
+            for (Stored over : older) {
+                Intent successor = ended.get(over.intent.generation().version());
+                // After an abandoned intent, the row that tells why the bytes are where they are stays.
+                if (successor != null && (!(successor.state() instanceof TransitionState.Abandoned)
+                        || over.intent.state() instanceof TransitionState.Abandoned)) {
+                    delete(over);
+                }
+            }
+            ended.clear();
+        }
+
         private void update(Stored former, Intent intent) {
             leave(former);
-            write("UPDATE intent SET open=?3, cohort=?6, crc=?8 WHERE id=?1", intent, former.change);
+            write(UPDATE, intent, former.change);
         }
 
         private void delete(Stored stored) {
             leave(stored);
-            tx.file().update("DELETE FROM intent WHERE id=?", Ids.raw(stored.intent.id()));
+            tx.file().write(DELETE, Ids.raw(stored.intent.id()));
         }
 
         private void leave(Stored stored) {
@@ -126,9 +163,9 @@ final class IntentTable {
             tx.header().openIntents -= stored.isOpen() ? 1 : 0;
         }
 
-        private void write(String statement, Intent intent, long change) {
+        private void write(RowWrite statement, Intent intent, long change) {
             int open = intent.state() instanceof TransitionState.Open ? 1 : 0;
-            tx.file().updateChecked(statement, Ids.raw(intent.id()), Ids.raw(intent.generation().version()), open,
+            tx.file().writeChecked(statement, Ids.raw(intent.id()), Ids.raw(intent.generation().version()), open,
                     intent.planned().toEpochMilli(), change, cohorts.join(intent),
                     IntentCodec.encode(intent.generation()));
             tx.header().openIntents += open;
@@ -155,12 +192,27 @@ final class IntentTable {
 
         @Override
         public void close() {
+            if (!ended.isEmpty()) {
+                deletePredecessors();
+            }
             cohorts.close();
         }
     }
 
     private static List<Stored> rows(Database file, Cohorts cohorts, String condition, @Nullable Object... values) {
         return file.all(SELECT + condition, row -> Stored.read(row, cohorts), values);
+    }
+
+    private static List<Stored> rowsIn(Database file, Cohorts cohorts, String condition, List<byte[]> keys) {
+        return file.allIn(SELECT + condition, row -> Stored.read(row, cohorts), keys);
+    }
+
+    /** Returns those of the versions that have no open intent. */
+    static Set<VersionId> withoutOpen(Database file, List<VersionId> versions) {
+        Set<VersionId> free = new HashSet<>(versions);
+        file.allIn("SELECT version FROM intent WHERE open=1 AND version IN", row -> Ids.version(row.bytes(1)),
+                versions.stream().map(Ids::raw).toList()).forEach(free::remove);
+        return free;
     }
 
     private static List<Intent> intents(Database file, String condition, @Nullable Object... values) {
@@ -188,6 +240,27 @@ final class IntentTable {
     static List<Intent> open(Database file, @Nullable IntentId after, int limit) {
         return intents(file, "WHERE open=1 AND id>? ORDER BY id LIMIT ?",
                 after == null ? new byte[0] : Ids.raw(after), limit);
+    }
+
+    /** Examines a page of open intents, and decodes only those that do not wait for a later release. */
+    static DueIntents due(Database file, @Nullable IntentId after, int limit, Instant releasedBy) {
+        var page = file.all("SELECT id, cohort FROM intent WHERE open=1 AND id>? ORDER BY id LIMIT ?",
+                row -> Map.entry(row.bytes(1), row.number(2)), after == null ? new byte[0] : Ids.raw(after), limit);
+        Cohorts cohorts = new Cohorts(file);
+        List<byte[]> due = new ArrayList<>();
+        Set<Instant> later = new HashSet<>();
+        for (var row : page) {
+            if (cohorts.get(row.getValue()).course().state() instanceof TransitionState.Committed committed
+                    && committed.releaseDue().isAfter(releasedBy)) {
+                later.add(committed.releaseDue());
+            } else {
+                due.add(row.getKey());
+            }
+        }
+        return new DueIntents(rowsIn(file, cohorts, "WHERE id IN", due).stream().map(Stored::intent)
+                .sorted(Comparator.comparing(intent -> intent.id().value())).toList(),
+                page.size() < limit ? Optional.empty() : Optional.of(new IntentId(Ids.hex(page.getLast().getKey()))),
+                later.stream().min(Comparator.naturalOrder()));
     }
 
     /** Whether an open recall writes its chunks under this id; only rows that mention the id are taken apart. */
@@ -236,8 +309,7 @@ final class IntentTable {
 
     /** The latest change that a commit of these wrote; those whose versions have gone need no backup. */
     static long lastCommit(Database file, List<IntentId> intents) {
-        Cohorts cohorts = new Cohorts(file);
-        return intents.stream().flatMap(id -> rows(file, cohorts, "WHERE id=?", Ids.raw(id)).stream())
+        return rowsIn(file, new Cohorts(file), "WHERE id IN", intents.stream().map(Ids::raw).toList()).stream()
                 .mapToLong(Stored::change).max().orElse(0);
     }
 

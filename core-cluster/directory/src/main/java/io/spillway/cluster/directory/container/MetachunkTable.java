@@ -2,9 +2,11 @@ package io.spillway.cluster.directory.container;
 
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +16,7 @@ import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.BlockCrcs;
@@ -26,6 +29,7 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +47,12 @@ final class MetachunkTable {
     private static final HexFormat HEX = HexFormat.of();
     /** In the place of a pack's id. */
     private static final long UNNAMED = 0;
+    private static final RowWrite INSERT = RowWrite.into("INSERT", "metachunk", 13);
+    private static final RowWrite UPDATE = RowWrite.update("metachunk",
+            "owner idx position length write local pack place stored blocks body policy crc", "owner idx",
+            "write local pack place stored body policy crc");
+    private static final RowWrite INSERT_BODY = RowWrite.into("INSERT", "body", 2);
+    private static final RowWrite DELETE_BODY = RowWrite.delete("body", "id");
 
     private MetachunkTable() {}
 
@@ -79,7 +89,7 @@ final class MetachunkTable {
         }
 
         void insert(Transaction tx) {
-            store(tx, "INSERT INTO metachunk VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?)");
+            store(tx, INSERT);
             HeldTable.add(tx, this);
         }
 
@@ -88,13 +98,11 @@ final class MetachunkTable {
                 HeldTable.remove(tx, former);
                 HeldTable.add(tx, this);
             }
-            store(tx, """
-                    UPDATE metachunk SET write=?5, local=?6, pack=?7, place=?8, stored=?9, body=?11, policy=?12, crc=?13
-                    WHERE owner=?1 AND idx=?2""");
+            store(tx, UPDATE);
         }
 
-        private void store(Transaction tx, String statement) {
-            tx.file().updateChecked(statement, owner, index, position, length, write, local,
+        private void store(Transaction tx, RowWrite statement) {
+            tx.file().writeChecked(statement, owner, index, position, length, write, local,
                     remote == null ? null : Long.valueOf(remote.pack),
                     remote == null ? null : Long.valueOf(remote.entry.offset()),
                     remote == null ? null : Long.valueOf(remote.entry.length()),
@@ -157,7 +165,7 @@ final class MetachunkTable {
     /** In a table with row ids, bodies lie side by side; rows of one without keep a quarter of a page at most. */
     private static Long insertBody(Transaction tx, InlineBytes bytes) {
         long id = ++tx.header().lastBody;
-        tx.file().update("INSERT INTO body VALUES (?,?)", id, bytes.bytes());
+        tx.file().write(INSERT_BODY, id, bytes.bytes());
         return id;
     }
 
@@ -188,7 +196,30 @@ final class MetachunkTable {
         return new DamagedRowException(file.file() + " is damaged: metachunk " + index + " of an object is missing");
     }
 
-    private static List<Stored> rows(Database file, byte[] owner) {
+    /** Returns the metachunk of each of these versions that has exactly one. Each pack's row is read once. */
+    static List<Optional<Metachunk>> only(Database file, List<VersionId> versions) {
+        record WithBody(Stored row, Optional<byte[]> body) {}
+        Map<VersionId, Optional<Metachunk>> found = new HashMap<>();
+        Map<Long, RemoteObject> packs = new HashMap<>();
+        for (WithBody each : file.allIn(
+                COLUMNS + ", b.bytes FROM metachunk m LEFT JOIN body b ON b.id=m.body WHERE m.idx<2 AND m.owner IN",
+                row -> new WithBody(Stored.read(row), Optional.ofNullable(row.bytesOrNull(14))),
+                versions.stream().distinct().map(Ids::raw).toList())) {
+            Place place = each.row.remote;
+            RemoteObject pack = place == null
+                    ? null
+                    : packs.computeIfAbsent(place.pack, id -> PackTable.get(file, id).object());
+            found.merge(Ids.version(each.row.owner), Optional.of(each.row.with(each.body.orElse(null), pack)),
+                    (_, _) -> Optional.empty());
+        }
+        return versions.stream().map(version -> found.getOrDefault(version, Optional.empty())).toList();
+    }
+
+    static List<Stored> firstRows(Database file, List<byte[]> owners) {
+        return file.allIn(SELECT + "WHERE m.idx=0 AND m.owner IN", Stored::read, owners);
+    }
+
+    static List<Stored> rows(Database file, byte[] owner) {
         return file.all(SELECT + "WHERE m.owner=? ORDER BY m.idx", Stored::read, owner);
     }
 
@@ -289,7 +320,7 @@ final class MetachunkTable {
 
     private static void deleteBody(Transaction tx, Stored row) {
         if (row.body != null) {
-            tx.file().update("DELETE FROM body WHERE id=?", row.body);
+            tx.file().write(DELETE_BODY, row.body);
         }
     }
 
@@ -333,7 +364,10 @@ final class MetachunkTable {
      * @param places of each, in order
      */
     static void setRemote(Transaction tx, byte[] owner, long pack, List<PackEntry> places) {
-        List<Stored> rows = rows(tx.file(), owner);
+        setRemote(tx, rows(tx.file(), owner), pack, places);
+    }
+
+    static void setRemote(Transaction tx, List<Stored> rows, long pack, List<PackEntry> places) {
         for (int i = 0; i < rows.size(); i++) {
             Stored row = rows.get(i);
             row.at(row.local, new Place(pack, places.get(i)), row.body).replace(tx, row);
@@ -370,8 +404,8 @@ final class MetachunkTable {
     }
 
     /** What is in files becomes garbage; what is inline goes now. */
-    static void releaseLocal(Transaction tx, byte[] owner, GarbageTable.Released released) {
-        for (Stored row : rows(tx.file(), owner)) {
+    static void releaseLocal(Transaction tx, List<Stored> rows, GarbageTable.Released released) {
+        for (Stored row : rows) {
             if (row.local != null) {
                 released.add(tx, row.replicas(), row.write, row.length);
             }
@@ -434,10 +468,19 @@ final class MetachunkTable {
     static void setLocal(Transaction tx, byte[] owner, int index, List<ChunkReplica> replicas, byte[] write,
             boolean keepsRemote) {
         for (Stored row : rows(tx.file(), owner, index)) {
-            deleteBody(tx, row);
-            new Stored(owner, index, row.position, row.length, write, encode(replicas), keepsRemote ? row.remote : null,
-                    row.blocks, null, null)
-                    .replace(tx, row);
+            setNear(tx, row, new Location.Local(replicas), write, keepsRemote);
+        }
+    }
+
+    /** Points a row at recalled bytes. The caller notes any chunk files that the row had as garbage. */
+    static void setNear(Transaction tx, Stored row, Location.Near near, byte[] write, boolean keepsRemote) {
+        deleteBody(tx, row);
+        Place remote = keepsRemote ? row.remote : null;
+        switch (near) {
+            case Location.Local(var replicas) -> new Stored(row.owner, row.index, row.position, row.length, write,
+                    encode(replicas), remote, row.blocks, null, null).replace(tx, row);
+            case Location.Inline(var bytes) -> new Stored(row.owner, row.index, row.position, row.length, new byte[0],
+                    null, remote, row.blocks, insertBody(tx, bytes), null).replace(tx, row);
         }
     }
 }

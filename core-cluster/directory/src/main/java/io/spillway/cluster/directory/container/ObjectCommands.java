@@ -1,7 +1,13 @@
 package io.spillway.cluster.directory.container;
 
 import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 import io.spillway.cluster.api.access.Acl;
@@ -39,6 +45,11 @@ final class ObjectCommands {
         Optional<VersionRow> current = command.condition() instanceof WriteCondition.Always
                 ? VersionTable.narrow(tx.file(), command.head().key(), null)
                 : current(tx, command.head().key());
+        return commit(tx, command, state, current);
+    }
+
+    private static Outcome commit(Transaction tx, CommitObject command, WriteState state,
+            Optional<VersionRow> current) {
         if (!holds(command.condition(), current)) {
             return new Outcome.Refused(unmet(current));
         }
@@ -61,8 +72,10 @@ final class ObjectCommands {
             return new Outcome.Refused(new Refusal.WriteMismatch("the metachunks hold " + extent.bytes()
                     + " bytes of an object of " + command.head().storedSize()));
         }
-        if (staged || extent.inFiles() > 0) {
+        if (staged) {
             WriteTable.commit(tx, write, extent.inFiles());
+        } else if (extent.inFiles() > 0) {
+            WriteTable.commitNew(tx, write, extent.inFiles());
         }
         List<byte[]> blocks = staged
                 ? MetachunkTable.blocks(tx.file(), version)
@@ -153,6 +166,37 @@ final class ObjectCommands {
             made.readAt(tx, Math.max(command.lastRead().get().toEpochMilli(), made.created())).update(tx);
         }
         return outcome;
+    }
+
+    /** No savepoint undoes a single object, so each refusal comes before the object's first row is written. */
+    static Outcome importObjects(Transaction tx, ObjectCommand.ImportObjects command) {
+        List<ObjectKey> keys = command.objects().stream().map(object -> object.commit().head().key()).toList();
+        Map<ObjectKey, VersionRow> current = new HashMap<>();
+        VersionTable.narrow(tx.file(), keys).forEach(row -> current.put(row.key(), row));
+        VersionTable.requireNone(tx.file(), keys.stream().filter(key -> !current.containsKey(key)).toList());
+        var writes = WriteTable.states(tx.file(),
+                command.objects().stream().map(object -> object.commit().write()).toList());
+        List<Outcome> outcomes = new ArrayList<>();
+        Map<ObjectKey, Instant> reads = new LinkedHashMap<>();
+        for (ObjectCommand.ImportObject object : command.objects()) {
+            CommitObject commit = object.commit();
+            WriteState state = writes.getOrDefault(commit.write(), WriteState.UNKNOWN);
+            if (state == WriteState.UNKNOWN && Extent.of(commit.metachunks()).isWhole(commit.head().storedSize())) {
+                outcomes.add(commit(tx.importing(object.modified()), commit, state,
+                        Optional.ofNullable(current.get(commit.head().key()))));
+            } else {
+                outcomes.add(new Outcome.Refused(WriteTable.refuseCommit(state)
+                        .orElse(new Refusal.WriteMismatch("an object of a batch must bring all its metachunks"))));
+            }
+            if (outcomes.getLast() instanceof Outcome.Written) {
+                object.lastRead().ifPresent(read -> reads.put(commit.head().key(), read));
+            }
+        }
+        for (VersionRow made : VersionTable.narrow(tx.file(), List.copyOf(reads.keySet()))) {
+            long read = Objects.requireNonNull(reads.get(made.key())).toEpochMilli();
+            made.readAt(tx, Math.max(read, made.created())).update(tx);
+        }
+        return new Outcome.Each(outcomes);
     }
 
     static Outcome importMarker(Transaction tx, ObjectCommand.ImportMarker command) {

@@ -194,6 +194,12 @@ final class PackTable {
         revive(tx, pack.with(pack.live.plus(version), pack.notes - 1));
     }
 
+    /** Counts a version that points to the pack again, while its note stays. */
+    static void addShare(Transaction tx, long id, Share version) {
+        Stored pack = get(tx.file(), id);
+        revive(tx, pack.with(pack.live.plus(version), pack.notes));
+    }
+
     /** Its dead bytes may have been due while nothing was alive beside them. Then they are due again now. */
     private static void revive(Transaction tx, Stored pack) {
         boolean isOverdue = pack.worn != null && !GarbageTable.isThere(tx.file(), pack.worn);

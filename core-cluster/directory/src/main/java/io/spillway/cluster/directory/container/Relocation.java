@@ -8,7 +8,6 @@ import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
-import io.spillway.cluster.api.transition.GarbageNote.RemoteBytes;
 import io.spillway.cluster.api.transition.GarbageNote.WayBack;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -45,7 +44,7 @@ final class Relocation {
         long pack = PackTable.next(tx.file());
         PackTable.insert(tx, pack, committed.remote(), committed.evidence(), Share.of(entries),
                 PackEntry.bytes(entries), Optional.empty());
-        return toTarget(tx, version, pack, entries, tier);
+        return toTarget(tx, version, MetachunkTable.rows(tx.file(), version.raw()), pack, entries, tier);
     }
 
     /**
@@ -54,7 +53,8 @@ final class Relocation {
      *
      * @param places of its metachunks there, in order
      */
-    static Tiered toTarget(Transaction tx, VersionRow version, long pack, List<PackEntry> places,
+    static Tiered toTarget(Transaction tx, VersionRow version, List<MetachunkTable.Stored> metachunks, long pack,
+            List<PackEntry> places,
             Movement.Tier tier) {
         Optional<Former> former = version.value().placement() == Placement.REMOTE
                 ? Optional.of(leaveTarget(tx, version))
@@ -63,7 +63,7 @@ final class Relocation {
             GarbageTable.noteShare(tx, version.raw(), Optional.empty(), tx.after(REPLACED_COPY));
         }
         UnprotectedTable.remove(tx, version.raw());
-        MetachunkTable.setRemote(tx, version.raw(), pack, places);
+        MetachunkTable.setRemote(tx, metachunks, pack, places);
         VersionTable.place(tx, version, former.isPresent() ? Placement.REMOTE : Placement.BOTH, tier.target(),
                 former.isPresent() ? tier.storageClass() : null);
         return new Tiered(tx.record(Change.Kind.TIERED, version), former);
@@ -94,32 +94,25 @@ final class Relocation {
         toRemote(tx, version, tier.target(), tier.storageClass());
     }
 
-    /** The same with others, whose files share notes of garbage. */
-    static void toRemote(Transaction tx, VersionRow version, Movement.Tier tier, GarbageTable.Released released) {
-        toRemote(tx, version, tier.target(), tier.storageClass(), released);
-    }
-
     /** Points a version whose local bytes are lost at those that it came back from. */
-    static void backToRemote(Transaction tx, VersionRow version, RemoteBytes note, WayBack wayBack) {
-        long pack = GarbageTable.pack(tx.file(), note);
-        PackTable.comeBack(tx, pack, Share.of(wayBack.entries()));
+    static void backToRemote(Transaction tx, VersionRow version, long pack, WayBack wayBack) {
+        PackTable.addShare(tx, pack, Share.of(wayBack.entries()));
         UnprotectedTable.remove(tx, version.raw());
         MetachunkTable.setRemote(tx, version.raw(), pack, wayBack.entries());
         // One of two copies may have moved to another target since.
         toRemote(tx, version, PackTable.get(tx.file(), pack).object().target(), wayBack.storageClass());
-        GarbageTable.forget(tx, note.id());
     }
 
     private static void toRemote(Transaction tx, VersionRow version, String target, String storageClass) {
         var released = new GarbageTable.Released();
-        toRemote(tx, version, target, storageClass, released);
+        toRemote(tx, version, MetachunkTable.rows(tx.file(), version.raw()), target, storageClass, released);
         released.note(tx);
     }
 
-    private static void toRemote(Transaction tx, VersionRow version, String target, String storageClass,
-            GarbageTable.Released released) {
-        byte[] id = version.raw();
-        MetachunkTable.releaseLocal(tx, id, released);
+    /** Releases the local bytes of one of several versions, whose chunk files share garbage notes. */
+    static void toRemote(Transaction tx, VersionRow version, List<MetachunkTable.Stored> metachunks, String target,
+            String storageClass, GarbageTable.Released released) {
+        MetachunkTable.releaseLocal(tx, metachunks, released);
         VersionTable.place(tx, version, Placement.REMOTE, target, storageClass);
         tx.record(Change.Kind.RELEASED, version);
     }
@@ -137,10 +130,10 @@ final class Relocation {
     static void toLocal(Transaction tx, VersionRow version, WriteId writeId, List<List<ChunkReplica>> chunks,
             Graces graces) {
         byte[] id = version.raw();
-        boolean keepsCopy = version.value().placement() == Placement.BOTH || isProtectedBy(tx, version);
+        boolean keepsCopy = keepsCopy(tx, version);
         if (keepsCopy) {
             var replaced = new GarbageTable.Released();
-            MetachunkTable.releaseLocal(tx, id, replaced);
+            MetachunkTable.releaseLocal(tx, MetachunkTable.rows(tx.file(), id), replaced);
             replaced.note(tx);
         } else {
             Optional<WayBack> wayBack = VersionTable.wholeKept(tx.file(), version.key(), version.version())
@@ -153,7 +146,17 @@ final class Relocation {
             MetachunkTable.setLocal(tx, id, index, chunks.get(index), write, keepsCopy);
         }
         WriteTable.commit(tx, write, chunks.size());
-        if (keepsCopy) {
+        markRecalled(tx, version);
+    }
+
+    /** Whether a recall leaves the version's remote copy in use. */
+    static boolean keepsCopy(Transaction tx, VersionRow version) {
+        return version.value().placement() == Placement.BOTH || isProtectedBy(tx, version);
+    }
+
+    /** Updates the row of a version whose metachunks are local again, and logs the change. */
+    static void markRecalled(Transaction tx, VersionRow version) {
+        if (keepsCopy(tx, version)) {
             VersionTable.place(tx, version, Placement.BOTH, version.value().target(), null);
             tx.record(Change.Kind.RECALLED, version);
         } else {
@@ -228,7 +231,7 @@ final class Relocation {
     }
 
     /** Chunks that were staged under the write are noted by it, so only those that the intent names are noted here. */
-    private static void giveUpWrite(Transaction tx, String writeId, List<ChunkReplica> named) {
+    static void giveUpWrite(Transaction tx, String writeId, List<ChunkReplica> named) {
         WriteId write = new WriteId(writeId);
         WriteTable.abandon(tx, write);
         if (!named.isEmpty()) {

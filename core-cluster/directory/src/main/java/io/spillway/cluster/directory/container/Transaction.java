@@ -3,11 +3,13 @@ package io.spillway.cluster.directory.container;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 import io.spillway.cluster.api.change.ChangeLog.Change;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -42,6 +44,27 @@ record Transaction(Database file, Header header, long now, long passed, long clo
 
     Transaction importing(Instant modified) {
         return new Transaction(file, header, now, passed, clock, origin, Optional.of(modified));
+    }
+
+    /**
+    * Applies a command with multi-row statements. They change the order of the backup journal, so below level 26 each
+    * row is written by itself, as members of the previous release do.
+    */
+    Outcome inBatch(Supplier<Outcome> command) {
+        if (!header.level.isAtLeast(FormatLevel.V26)) {
+            return command.get();
+        }
+        var holdings = new HeldTable.Pending();
+        header.pendingHoldings = holdings;
+        try {
+            return file.inBatch(() -> {
+                Outcome outcome = command.get();
+                holdings.flush(this);
+                return outcome;
+            });
+        } finally {
+            header.pendingHoldings = null;
+        }
     }
 
     Instant instant() {

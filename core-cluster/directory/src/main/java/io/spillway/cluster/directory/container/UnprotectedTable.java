@@ -15,6 +15,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 
 /** The queue of {@link ProtectionQueue}. A time of 0 marks a version that is older than any recovery point. */
 final class UnprotectedTable {
@@ -25,6 +26,7 @@ final class UnprotectedTable {
             CREATE INDEX unprotected_time ON unprotected (standing, time)""");
     /** Keys of one command: some tens of milliseconds. */
     private static final int SEEDED_AT_ONCE = 500;
+    private static final RowWrite DELETE = RowWrite.delete("unprotected", "version");
 
     private UnprotectedTable() {}
 
@@ -67,7 +69,7 @@ final class UnprotectedTable {
 
     static void remove(Transaction tx, byte[] version) {
         if (ProtectionRow.of(tx).target() != null) {
-            tx.file().update("DELETE FROM unprotected WHERE version=?", version);
+            tx.file().write(DELETE, version);
         }
     }
 

@@ -4,13 +4,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
@@ -19,6 +20,7 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectReader.DeleteMarker;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,17 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
 record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Long lastRead, @Nullable Long stays,
         @Nullable Long touched, Value value, Shelf shelf) {
+    private static final String COLUMNS = "key version size created last_read stays touched value ";
+    private static final String MUTABLE = "last_read stays touched value crc";
+    private static final RowWrite INSERT_CURRENT = RowWrite.into("INSERT", "version", 9);
+    private static final RowWrite INSERT_FORMER = RowWrite.into("INSERT", "former", 11);
+    private static final RowWrite INSERT_EXPIRED = RowWrite.into("INSERT", "expired", 11);
+    private static final RowWrite UPDATE_CURRENT = RowWrite.update("version", COLUMNS + "crc", "key version", MUTABLE);
+    private static final RowWrite UPDATE_FORMER = RowWrite.update("former", COLUMNS + "stamp named crc", "key stamp",
+            MUTABLE);
+    private static final RowWrite UPDATE_EXPIRED = RowWrite.update("expired", COLUMNS + "batch marked crc", "version",
+            MUTABLE);
+
     /** Where a version's bytes are, as the column keeps it; a delete marker has none. */
     enum Placement {
         LOCAL, BOTH, REMOTE, MARKER
@@ -146,32 +159,29 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
     void insertNew(Transaction tx) {
         count(tx, 1);
         store(tx, switch (shelf) {
-            case Shelf.Current _ -> "INSERT INTO version VALUES (?,?,?,?,?,?,?,?,?)";
-            case Shelf.Former _ -> "INSERT INTO former VALUES (?,?,?,?,?,?,?,?,?,?,?)";
-            case Shelf.Expired _ -> "INSERT INTO expired VALUES (?,?,?,?,?,?,?,?,?,?,?)";
+            case Shelf.Current _ -> INSERT_CURRENT;
+            case Shelf.Former _ -> INSERT_FORMER;
+            case Shelf.Expired _ -> INSERT_EXPIRED;
         });
     }
 
     /** For a row that is there already; what does not change is left out, so that its index need not be written. */
     void update(Transaction tx) {
         store(tx, switch (shelf) {
-            case Shelf.Current _ ->
-                "UPDATE version SET last_read=?5, stays=?6, touched=?7, value=?8, crc=?9 WHERE key=?1 AND version=?2";
-            case Shelf.Former _ ->
-                "UPDATE former SET last_read=?5, stays=?6, touched=?7, value=?8, crc=?11 WHERE key=?1 AND stamp=?9";
-            case Shelf.Expired _ ->
-                "UPDATE expired SET last_read=?5, stays=?6, touched=?7, value=?8, crc=?11 WHERE version=?2";
+            case Shelf.Current _ -> UPDATE_CURRENT;
+            case Shelf.Former _ -> UPDATE_FORMER;
+            case Shelf.Expired _ -> UPDATE_EXPIRED;
         });
     }
 
-    private void store(Transaction tx, String statement) {
+    private void store(Transaction tx, RowWrite statement) {
         byte[] bytes = value.bytes();
         switch (shelf) {
-            case Shelf.Current _ -> tx.file().updateChecked(statement, utf8, raw, size, created, lastRead, stays,
+            case Shelf.Current _ -> tx.file().writeChecked(statement, utf8, raw, size, created, lastRead, stays,
                     touched, bytes);
-            case Shelf.Former _ -> tx.file().updateChecked(statement, utf8, raw, size, created, lastRead, stays,
+            case Shelf.Former _ -> tx.file().writeChecked(statement, utf8, raw, size, created, lastRead, stays,
                     touched, bytes, value.stamp, value.named ? 1 : 0);
-            case Shelf.Expired(long batch, Shelf.Kind kind) -> tx.file().updateChecked(statement, utf8, raw, size,
+            case Shelf.Expired(long batch, Shelf.Kind kind) -> tx.file().writeChecked(statement, utf8, raw, size,
                     created, lastRead, stays, touched, bytes, batch, kind.ordinal());
         }
     }
@@ -286,13 +296,16 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         }
 
         private byte[] bytes() {
-            Stream<String> pairs = tags.pairs().entrySet().stream()
-                    .flatMap(tag -> Stream.of(tag.getKey(), tag.getValue()));
-            List<byte[]> texts = Stream.concat(Stream.of(etag, policy, target == null ? "" : target,
-                    storageClass == null ? "" : storageClass), pairs).map(Ids::utf8).toList();
+            List<byte[]> texts = new ArrayList<>(List.of(Ids.utf8(etag), Ids.utf8(policy),
+                    Ids.utf8(target == null ? "" : target), Ids.utf8(storageClass == null ? "" : storageClass)));
+            tags.pairs().forEach((name, text) -> Collections.addAll(texts, Ids.utf8(name), Ids.utf8(text)));
+            int textBytes = 0;
+            for (byte[] text : texts) {
+                textBytes += Short.BYTES + text.length;
+            }
             boolean locked = !lock.terms().equals(ObjectLock.NONE);
             ByteBuffer value = ByteBuffer.allocate(PLACEMENT + 1 + DIGEST + (locked ? VersionLock.BYTES : 0)
-                    + texts.stream().mapToInt(text -> Short.BYTES + text.length).sum());
+                    + textBytes);
             value.putLong(modifiedMillis).putLong(stamp).putInt(metachunks).putInt(attributes)
                     .put((byte) ((named ? NAMED : 0) | (locked ? LOCKED : 0)))
                     .put((byte) PLACEMENTS.indexOf(placement))

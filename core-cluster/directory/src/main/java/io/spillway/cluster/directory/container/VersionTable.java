@@ -3,6 +3,7 @@ package io.spillway.cluster.directory.container;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ import io.spillway.cluster.directory.container.VersionRow.Value;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,7 @@ final class VersionTable {
     private static final String NARROW = "SELECT " + COLUMNS + " FROM version v ";
     private static final String WHOLE = "SELECT " + COLUMNS
             + ", a.value FROM version v LEFT JOIN attributes a ON a.version=v.version ";
+    private static final RowWrite INSERT_ATTRIBUTES = RowWrite.into("INSERT", "attributes", 2);
     /** Last access is kept in steps of this, so that reading is not writing. */
     static final Duration READ_STEP = Duration.ofHours(24);
 
@@ -76,6 +79,10 @@ final class VersionTable {
 
     /** @param column of the version's attributes */
     static ObjectVersion whole(VersionRow narrow, Row row, int column) throws SQLException {
+        return of(narrow, extras(narrow, row, column));
+    }
+
+    static Extras extras(VersionRow narrow, Row row, int column) throws SQLException {
         Extras extras = Extras.NONE;
         if (narrow.value().attributes() != 0) {
             row.begin();
@@ -83,7 +90,7 @@ final class VersionTable {
             row.requireSum("attributes", narrow.value().attributes());
             extras = Cbor.decode(value, Extras.class);
         }
-        return of(narrow, extras);
+        return extras;
     }
 
     static ObjectVersion of(VersionRow narrow, Extras extras) {
@@ -151,8 +158,19 @@ final class VersionTable {
         requireSoundFrom(file, key);
     }
 
-    private static void requireSoundFrom(Database file, byte[] key) {
-        file.one(NARROW + "WHERE v.key>=? ORDER BY v.key, v.version LIMIT 1", VersionRow::read, key);
+    /** Checks the rows beside many absent keys, once for all keys that fall between the same two rows. */
+    static void requireNone(Database file, List<ObjectKey> keys) {
+        byte[] soundUntil = {};
+        for (byte[] key : keys.stream().map(ObjectKey::utf8).sorted(Arrays::compareUnsigned).toList()) {
+            if (Arrays.compareUnsigned(key, soundUntil) >= 0) {
+                file.one(NARROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, key);
+                soundUntil = requireSoundFrom(file, key).map(VersionRow::utf8).orElse(KeyRange.BEHIND_ALL);
+            }
+        }
+    }
+
+    private static Optional<VersionRow> requireSoundFrom(Database file, byte[] key) {
+        return file.one(NARROW + "WHERE v.key>=? ORDER BY v.key, v.version LIMIT 1", VersionRow::read, key);
     }
 
     /** Versions with a key from {@code low} on and before {@code high}. None is left out for a damaged row beside it. */
@@ -187,6 +205,11 @@ final class VersionTable {
         return version == null
                 ? current
                 : current.filter(found -> found.is(version)).or(() -> FormerTable.find(file, key, version));
+    }
+
+    /** Returns the current versions of those keys that have one. */
+    static List<VersionRow> narrow(Database file, List<ObjectKey> keys) {
+        return file.allIn(NARROW + "WHERE v.key IN", VersionRow::read, keys.stream().map(ObjectKey::utf8).toList());
     }
 
     /** An exact version, also one that has expired, or that has another key since a rename. */
@@ -303,7 +326,7 @@ final class VersionTable {
             return 0;
         }
         byte[] value = Cbor.encode(extras);
-        tx.file().update("INSERT INTO attributes VALUES (?,?)", version, value);
+        tx.file().write(INSERT_ATTRIBUTES, version, value);
         return tx.file().checksumOf(value);
     }
 
@@ -391,8 +414,10 @@ final class VersionTable {
     }
 
     static Outcome stay(Transaction tx, Stay command) {
+        var rows = BatchRows.ofVersions(tx, command.versions());
         for (Generation version : command.versions()) {
-            narrow(tx.file(), version.key(), version.version()).or(() -> Renames.follow(tx.file(), version.version()))
+            rows.takeCurrent(version).or(() -> narrow(tx.file(), version.key(), version.version()))
+                    .or(() -> Renames.follow(tx.file(), version.version()))
                     .ifPresent(row -> Exemptions.update(tx, row.staying(tx, command.until())));
         }
         return new Outcome.Done();

@@ -2,6 +2,9 @@ package io.spillway.cluster.directory.container;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.directory.ContainerRows.WriteState;
@@ -14,6 +17,7 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
 
 /**
  * Writes. A committed write's row lives as long as one of its chunk files is referred to or noted as garbage, so that a
@@ -27,6 +31,8 @@ final class WriteTable {
     private static final Duration ABANDONED_KEPT = Duration.ofDays(7);
 
     private static final String SELECT = "SELECT id, state, live, time, crc FROM write ";
+    private static final RowWrite REPLACE = RowWrite.into("REPLACE", "write", 5);
+    private static final RowWrite DELETE = RowWrite.delete("write", "id");
 
     private WriteTable() {}
 
@@ -41,14 +47,26 @@ final class WriteTable {
     }
 
     static WriteState state(Database file, WriteId write) {
-        return find(file, Ids.raw(write)).map(stored -> switch (stored.state) {
-            case OPEN -> WriteState.OPEN;
-            case COMMITTED -> WriteState.COMMITTED;
-            default -> WriteState.ABANDONED;
-        }).orElse(WriteState.UNKNOWN);
+        return find(file, Ids.raw(write)).map(Stored::writeState).orElse(WriteState.UNKNOWN);
     }
 
-    private record Stored(int state, long live, long time) {}
+    /** Returns the states of those writes that have a row. */
+    static Map<WriteId, WriteState> states(Database file, List<WriteId> writes) {
+        Map<WriteId, WriteState> states = new HashMap<>();
+        file.allIn(SELECT + "WHERE id IN", WriteTable::read, writes.stream().map(Ids::raw).toList())
+                .forEach(stored -> states.put(new WriteId(stored.id), stored.writeState()));
+        return states;
+    }
+
+    private record Stored(String id, int state, long live, long time) {
+        WriteState writeState() {
+            return switch (state) {
+                case OPEN -> WriteState.OPEN;
+                case COMMITTED -> WriteState.COMMITTED;
+                default -> WriteState.ABANDONED;
+            };
+        }
+    }
 
     private static Optional<Stored> find(Database file, byte[] write) {
         return file.one(SELECT + "WHERE id=?", WriteTable::read, write);
@@ -56,8 +74,7 @@ final class WriteTable {
 
     private static Stored read(Row row) throws SQLException {
         row.begin();
-        row.bytes(1);
-        Stored stored = new Stored(row.integer(2), row.number(3), row.number(4));
+        Stored stored = new Stored(Ids.hex(row.bytes(1)), row.integer(2), row.number(3), row.number(4));
         row.require("write", 5);
         return stored;
     }
@@ -69,7 +86,7 @@ final class WriteTable {
     }
 
     private static void store(Transaction tx, byte[] write, int state, long live, long time) {
-        tx.file().updateChecked("INSERT OR REPLACE INTO write VALUES (?,?,?,?,?)", write, state, live, time);
+        tx.file().writeChecked(REPLACE, write, state, live, time);
     }
 
     static Outcome begin(Transaction tx, BeginWrite command) {
@@ -120,6 +137,11 @@ final class WriteTable {
             return;
         }
         store(tx, write, COMMITTED, live(tx, write) + metachunks, tx.now());
+    }
+
+    /** Commits a write that is known to have no row yet. */
+    static void commitNew(Transaction tx, byte[] write, int metachunks) {
+        store(tx, write, COMMITTED, metachunks, tx.now());
     }
 
     private static long live(Transaction tx, byte[] write) {
@@ -182,11 +204,20 @@ final class WriteTable {
         }
     }
 
-    /** One of the write's chunks is gone for good. Most writes have no other, so the row is taken away at once. */
-    static void release(Transaction tx, byte[] write) {
-        tx.file().one("DELETE FROM write WHERE id=? RETURNING id, state, live, time, crc", WriteTable::read, write)
-                .filter(stored -> stored.live > 1 || stored.state != COMMITTED)
-                .ifPresent(stored -> store(tx, write, stored.state, stored.live - 1, stored.time));
+    /** Counts one chunk of each write as gone for good. A committed write's row goes with its last chunk. */
+    static void release(Transaction tx, List<byte[]> writes) {
+        Map<String, Stored> rows = new HashMap<>();
+        tx.file().allIn(SELECT + "WHERE id IN", WriteTable::read, writes).forEach(row -> rows.put(row.id, row));
+        for (byte[] write : writes) {
+            Stored row = rows.remove(Ids.hex(write));
+            if (row != null) {
+                tx.file().write(DELETE, write);
+                if (row.live > 1 || row.state != COMMITTED) {
+                    store(tx, write, row.state, row.live - 1, row.time);
+                    rows.put(row.id, new Stored(row.id, row.state, row.live - 1, row.time));
+                }
+            }
+        }
     }
 
     static void forgetOld(Transaction tx) {

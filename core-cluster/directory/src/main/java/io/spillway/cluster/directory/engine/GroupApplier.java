@@ -40,6 +40,7 @@ import io.spillway.cluster.directory.raft.BatchApplier;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
+import io.spillway.cluster.directory.sqlite.DirectoryCounters;
 import io.spillway.cluster.directory.sqlite.VolumeExhaustedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -245,6 +246,7 @@ final class GroupApplier implements BatchApplier {
             terms.put(position.index(), position.term());
         }
         List<Operation> operations = encoded.stream().map(CommandCodec::decodeOperation).toList();
+        DirectoryCounters.countCommands(operations.size());
         time = operations.stream().mapToLong(operation -> operation.time().toEpochMilli()).reduce(time, Math::max);
         if (settingsIndex == Long.MAX_VALUE
                 || position.index() > settingsIndex && !operations.stream().allMatch(GroupApplier::onlyWritesData)) {
@@ -317,6 +319,10 @@ final class GroupApplier implements BatchApplier {
             case ObjectCommand.EncryptObject encrypt -> encrypt.commit().metachunks();
             case ObjectCommand.MoveObject move -> move.commit().metachunks();
             case ObjectCommand.ImportObject imported -> imported.commit().metachunks();
+            case ObjectCommand.ImportObjects batch ->
+                batch.objects().stream().flatMap(object -> object.commit().metachunks().stream()).toList();
+            case TieringCommand.CommitRecalls batch ->
+                batch.versions().stream().map(TieringCommand.RecalledVersion::metachunk).toList();
             case ObjectCommand.CommitPart part -> part.metachunks();
             case ObjectCommand.StageMetachunks stage -> stage.metachunks();
             case ContainerCommand _ -> List.of();

@@ -58,6 +58,9 @@ public final class Database implements AutoCloseable {
     private final DB driver;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
     private final RowChecksum checksum = new RowChecksum();
+    /** The prepared statements of batches, which hold much memory. */
+    private final Set<String> batchStatements = new HashSet<>();
+    private @Nullable WriteQueue queue;
 
     private Database(Path file, Connection connection) throws SQLException {
         this.file = file;
@@ -213,6 +216,7 @@ public final class Database implements AutoCloseable {
 
     /** Runs a statement that is not worth keeping prepared, to its end, whatever rows it gives on the way. */
     public void execute(String sql) {
+        beforeStatement();
         try (Statement statement = connection.createStatement()) {
             // Unlike execute, which stops at the first row: incremental_vacuum gives one for each page.
             statement.executeUpdate(sql);
@@ -223,6 +227,67 @@ public final class Database implements AutoCloseable {
 
     /** Runs an INSERT, UPDATE, DELETE or transaction statement and answers how many rows it changed. */
     public int update(String sql, @Nullable Object... values) {
+        beforeStatement();
+        return executeUpdate(sql, values);
+    }
+
+    /**
+     * Runs work inside a transaction, and combines its {@link #write row writes} into multi-row statements. Any other
+     * statement sees all earlier writes. A violated constraint is reported late, so the caller must undo the whole work.
+     */
+    public <T> T inBatch(Supplier<T> work) {
+        WriteQueue writes = new WriteQueue((sql, values) -> {
+            DirectoryCounters.countStatement();
+            batchStatements.add(sql);
+            executeUpdate(sql, values);
+        });
+        queue = writes;
+        try {
+            T result = work.get();
+            writes.flush();
+            return result;
+        } finally {
+            queue = null;
+        }
+    }
+
+    public boolean isInBatch() {
+        return queue != null;
+    }
+
+    /** Frees the memory of multi-row statements. The next batch prepares them again. */
+    void closeBatchStatements() {
+        for (String sql : List.copyOf(batchStatements)) {
+            try (PreparedStatement _ = prepared.remove(sql)) {
+                batchStatements.remove(sql);
+            } catch (SQLException e) {
+                throw SqliteErrors.sorted(file, e);
+            }
+        }
+    }
+
+    /** Writes a row at once, or with others {@link #inBatch in a batch}. */
+    public void write(RowWrite write, @Nullable Object... values) {
+        if (queue == null) {
+            update(write.sql(1), values);
+        } else {
+            queue.add(write, values);
+        }
+    }
+
+    /** Writes a row whose last column is the checksum of these values. */
+    public void writeChecked(RowWrite write, @Nullable Object... values) {
+        write(write, withChecksum(values));
+    }
+
+    private void beforeStatement() {
+        DirectoryCounters.countStatement();
+        if (queue != null) {
+            queue.flush();
+        }
+    }
+
+    private int executeUpdate(String sql, @Nullable Object[] values) {
         try {
             return (int) driver.executeUpdate((CoreStatement) prepared(sql), values);
         } catch (SQLException e) {
@@ -263,22 +328,22 @@ public final class Database implements AutoCloseable {
      * its columns, also where the statement changes only some. {@link Row#require} checks them.
      */
     public int updateChecked(String sql, @Nullable Object... values) {
-        try {
-            for (Object value : values) {
-                switch (value) {
-                    case null -> checksum.add((byte[]) null);
-                    case byte[] bytes -> checksum.add(bytes);
-                    case Number number -> checksum.add(number.longValue());
-                    default -> checksum.add(value.toString());
-                }
+        return update(sql, withChecksum(values));
+    }
+
+    private @Nullable Object[] withChecksum(@Nullable Object[] values) {
+        for (Object value : values) {
+            switch (value) {
+                case null -> checksum.add((byte[]) null);
+                case byte[] bytes -> checksum.add(bytes);
+                case Number number -> checksum.add(number.longValue());
+                default -> checksum.add(value.toString());
             }
-            @Nullable
-            Object[] summed = Arrays.copyOf(values, values.length + 1);
-            summed[values.length] = checksum.take();
-            return (int) driver.executeUpdate((CoreStatement) prepared(sql), summed);
-        } catch (SQLException e) {
-            throw failed(sql, e);
         }
+        @Nullable
+        Object[] summed = Arrays.copyOf(values, values.length + 1);
+        summed[values.length] = checksum.take();
+        return summed;
     }
 
     /**
@@ -340,6 +405,27 @@ public final class Database implements AutoCloseable {
         return rows;
     }
 
+    /**
+    * Looks many keys up with few statements. Rows come in no particular order, and may repeat if a key does.
+    *
+    * @param sql ends with {@code IN}
+    * @param leading the parameters before the keys
+    */
+    public <T> List<T> allIn(String sql, Row.Reader<T> reader, List<byte[]> keys, Object... leading) {
+        int size = keys.size() == 1 ? 1 : WriteQueue.MAX_ROWS;
+        String whole = sql + RowWrite.placeholders(size);
+        List<T> rows = new ArrayList<>();
+        for (int from = 0; from < keys.size(); from += size) {
+            // The parameters that are left over stay NULL, which matches no row.
+            Object[] values = Arrays.copyOf(leading, leading.length + size);
+            for (int i = from; i < Math.min(keys.size(), from + size); i++) {
+                values[leading.length + i - from] = keys.get(i);
+            }
+            query(whole, row -> rows.add(reader.read(row)), values);
+        }
+        return rows;
+    }
+
     /** Hands every row to the reader, and keeps none. */
     public void each(String sql, Row.Reader<?> reader, @Nullable Object... values) {
         query(sql, row -> {
@@ -370,6 +456,7 @@ public final class Database implements AutoCloseable {
     /** Has the rows read one by one, until there are no more or the reader answers that it has enough. */
     private void query(CoreStatement statement, Row.Reader<Boolean> reader, @Nullable Object... values)
             throws SQLException {
+        beforeStatement();
         try {
             if (driver.execute(statement, values)) {
                 long handle = statement.pointer.safeRunLong((_, pointer) -> pointer);

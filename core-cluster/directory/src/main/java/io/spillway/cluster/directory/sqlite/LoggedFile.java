@@ -174,6 +174,7 @@ public final class LoggedFile implements AutoCloseable {
             positions.unlock();
         }
         boolean due = write(database -> {
+            database.closeBatchStatements();
             long pages = checkpoint(database, "NOOP");
             boolean busy = pages >= CHECKPOINT_PAGES;
             tuning.adjust(database, busy, pages);

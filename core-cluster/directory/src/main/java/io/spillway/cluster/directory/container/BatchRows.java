@@ -1,0 +1,69 @@
+package io.spillway.cluster.directory.container;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.Intent.IntentId;
+
+/**
+ * Reads ahead, with a few statements, the rows that a command about many versions will change. Each row is handed out
+ * once, so none is stale. A second request, or one for a version that is not current, queries the file.
+ */
+final class BatchRows {
+    private final Transaction tx;
+    private final Map<IntentId, IntentTable.Stored> intents = new HashMap<>();
+    private final Map<VersionId, VersionRow> versions = new HashMap<>();
+    private final Map<ByteBuffer, MetachunkTable.Stored> metachunks = new HashMap<>();
+
+    private BatchRows(Transaction tx) {
+        this.tx = tx;
+    }
+
+    static BatchRows ofVersions(Transaction tx, List<Generation> wanted) {
+        var rows = new BatchRows(tx);
+        VersionTable.narrow(tx.file(), wanted.stream().map(Generation::key).toList())
+                .forEach(row -> rows.versions.put(row.version(), row));
+        return rows;
+    }
+
+    /** Reads intents, their versions, and the first metachunk of each. */
+    static BatchRows ofIntents(Transaction tx, IntentTable.Writer table, List<IntentId> ids) {
+        List<IntentTable.Stored> found = table.stored(ids);
+        List<Generation> wanted = found.stream().map(stored -> stored.intent().generation()).toList();
+        BatchRows rows = ofVersions(tx, wanted);
+        found.forEach(stored -> rows.intents.put(stored.intent().id(), stored));
+        MetachunkTable.firstRows(tx.file(), wanted.stream().map(version -> Ids.raw(version.version())).toList())
+                .forEach(row -> rows.metachunks.put(ByteBuffer.wrap(row.owner()), row));
+        return rows;
+    }
+
+    /** Returns nothing for an intent that the command has named before. */
+    Optional<IntentTable.Stored> takeIntent(IntentId id) {
+        return Optional.ofNullable(intents.remove(id));
+    }
+
+    /** Returns the version's row only if it was read ahead. */
+    Optional<VersionRow> takeCurrent(Generation wanted) {
+        return Optional.ofNullable(versions.remove(wanted.version()))
+                .filter(row -> Arrays.equals(row.utf8(), wanted.key().utf8()));
+    }
+
+    /** Returns the version's row, if it is exactly this generation. */
+    Optional<VersionRow> takeVersion(Generation wanted) {
+        return takeCurrent(wanted).filter(row -> row.size() == wanted.length() && row.digest().equals(wanted.digest()))
+                .or(() -> IntentCommands.generation(tx, wanted));
+    }
+
+    List<MetachunkTable.Stored> takeMetachunks(VersionRow version) {
+        MetachunkTable.Stored first = metachunks.remove(ByteBuffer.wrap(version.raw()));
+        return first != null && version.value().metachunks() == 1
+                ? List.of(first)
+                : MetachunkTable.rows(tx.file(), version.raw());
+    }
+}

@@ -1,0 +1,226 @@
+package io.spillway.cluster.directory.container;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
+import io.spillway.cluster.api.transition.DueIntents;
+import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.directory.FileCommand;
+import io.spillway.cluster.directory.ObjectCommand;
+import io.spillway.cluster.directory.ObjectCommand.CommitObject;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.StreamCommand;
+import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.engine.Writes;
+import io.spillway.cluster.directory.sqlite.DirectoryCounters;
+import io.spillway.cluster.directory.sqlite.Table;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.spillway.cluster.directory.container.BatchedBucket.NOW;
+import static io.spillway.cluster.directory.container.BatchedBucket.REF;
+import static io.spillway.cluster.directory.container.BatchedBucket.TIER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+@Isolated("counts the SQL statements of the whole process")
+class BatchCommandsTest {
+    @TempDir
+    Path folder;
+
+    private BatchedBucket bucket;
+
+    @BeforeEach
+    void open() {
+        bucket = new BatchedBucket(folder.resolve("bucket.db"), FormatLevel.V26);
+    }
+
+    @AfterEach
+    void close() {
+        bucket.file.logged().read(file -> {
+            file.requireIntegrity();
+            file.requireRows(Set.of("container", "stream"));
+            return true;
+        });
+        bucket.close();
+    }
+
+    @Test
+    void eachStepOfAThousandObjectsTakesFewStatements() {
+        List<CommitObject> objects = bucket.objects("a", 1024);
+        within(160, () -> bucket.importAll(objects));
+        List<IntentId> planned = within(70, () -> bucket.plan(objects, TIER));
+        within(25, () -> bucket.file
+                .read(reads -> reads.candidates(objects.stream().map(object -> object.head().key()).toList())));
+        within(140, () -> bucket.commit(planned, "pack"));
+        assertThat(within(210, () -> bucket.release(planned, "pack"))).hasSize(1024);
+        within(50, bucket::collect);
+        within(50, () -> bucket
+                .apply(new TieringCommand.Stay(REF, objects.stream().map(BatchedBucket::generation).toList(), NOW)));
+        var fetched = within(70, () -> bucket.fetch(objects));
+        within(20, () -> locations(bucket.file, objects));
+        assertThat(within(310, () -> bucket.recall(fetched))).hasSize(1024);
+    }
+
+    private static <T> T within(long statements, Supplier<T> step) {
+        long before = DirectoryCounters.statements();
+        T result = step.get();
+        assertThat(DirectoryCounters.statements() - before).isBetween(1L, statements);
+        return result;
+    }
+
+    @ParameterizedTest
+    @EnumSource(Versioning.class)
+    void batchesWriteTheSameRowsAsSingleStatements(Versioning versioning) {
+        try (var single = new BatchedBucket(folder.resolve("single.db"), FormatLevel.V25)) {
+            for (BatchedBucket each : List.of(single, bucket)) {
+                if (versioning != Versioning.OFF) {
+                    each.apply(new FileCommand.SetVersioning(REF, versioning));
+                }
+                each.apply(new StreamCommand.Follow(REF, "follower"));
+                List<CommitObject> objects = each.objects("a", 150);
+                each.importAll(objects);
+                List<IntentId> planned = each.plan(Stream.concat(objects.stream(), objects.stream()).toList(), TIER);
+                each.importAll(each.objects("a", 9));
+                each.commit(planned, "pack");
+                each.importAll(each.objects("a", 21));
+                assertThat(each.release(planned.subList(0, 140), "pack")).hasSizeGreaterThan(100);
+                each.collect();
+            }
+            for (Table table : single.file.logged().read(Table::allOf)) {
+                if (!Set.of("container", "operation", "journal").contains(table.name())) {
+                    assertThat(rows(bucket, table.name())).as(table.name()).isEqualTo(rows(single, table.name()));
+                }
+            }
+            String journal = "SELECT tbl||quote(k1)||quote(k2) FROM journal WHERE tbl<>'history_note' ORDER BY 1";
+            assertThat(texts(bucket, journal)).isEqualTo(texts(single, journal));
+        }
+    }
+
+    private static List<String> rows(BatchedBucket bucket, String table) {
+        List<String> columns = texts(bucket, "SELECT 'quote(['||name||'])' FROM pragma_table_info('" + table + "')");
+        return texts(bucket, "SELECT " + String.join("||' '||", columns) + " FROM " + table + " ORDER BY 1");
+    }
+
+    private static List<String> texts(BatchedBucket bucket, String query) {
+        return bucket.file.logged().read(file -> file.all(query, row -> row.text(1)));
+    }
+
+    @Test
+    void eachImportedObjectHasItsOwnCondition() {
+        bucket.importAll(bucket.objects("a", 1));
+        List<CommitObject> objects = Stream.of("a0", "b", "c")
+                .map(key -> bucket.writes.put(REF, key, 1, WriteCondition.IF_ABSENT)).toList();
+        bucket.apply(new ObjectCommand.AbandonWrite(REF, objects.get(1).write()));
+
+        assertThat(bucket.importAll(objects)).containsExactly(new Outcome.Refused(new Refusal.ConditionFailed()),
+                new Outcome.Refused(new Refusal.WriteAbandoned()),
+                new Outcome.Written(objects.get(2).version(), Instant.EPOCH, Optional.empty()));
+        assertThat(rows(bucket, "metachunk")).hasSize(2);
+    }
+
+    @Test
+    void aQuotaUndoesTheWholeImport() {
+        bucket.apply(new FileCommand.LimitContainer(REF, Optional.of(2L), Optional.empty()));
+
+        assertThat(bucket.apply(new ObjectCommand.ImportObjects(REF, bucket.objects("a", 3).stream()
+                .map(object -> new ObjectCommand.ImportObject(object, NOW)).toList())))
+                .isInstanceOf(Outcome.Refused.class);
+        assertThat(List.of("version", "metachunk", "body", "held", "write"))
+                .allMatch(table -> rows(bucket, table).isEmpty());
+        assertThat(bucket.importAll(bucket.objects("a", 2))).hasOnlyElementsOfType(Outcome.Written.class);
+    }
+
+    @Test
+    void eachRecallHasItsOwnConditionAndRefusedChunksBecomeGarbage() {
+        List<CommitObject> objects = bucket.tiered("a", 8);
+        var fetched = new ArrayList<>(bucket.fetch(objects));
+        bucket.apply(bucket.writes.inline(REF, "a0", 1));
+        bucket.apply(new ObjectCommand.AbandonWrite(REF, fetched.get(2).write()));
+        fetched.set(4, new TieringCommand.RecalledVersion(fetched.get(4).intent(), fetched.get(4).write(),
+                bucket.objects("other bytes", 1).getFirst().metachunks().getFirst()));
+
+        assertThat(bucket.recall(fetched))
+                .isEqualTo(Stream.of(1, 3, 5, 6, 7).map(i -> fetched.get(i).intent()).toList());
+        assertThat(bucket.recall(fetched.subList(5, 8))).as("a repeat").isEmpty();
+
+        assertThat(bucket.dueGarbage())
+                .<Location>map(note -> new Location.Local(((GarbageNote.LocalChunks) note).replicas()))
+                .isEqualTo(Stream.of(0, 2, 4).map(i -> fetched.get(i).metachunk().location()).toList());
+        assertThat(locations(bucket.file, objects.subList(5, 8)))
+                .isEqualTo(fetched.subList(5, 8).stream().map(copy -> copy.metachunk().location()).toList());
+        List<Intent> open = bucket.file.read(reads -> reads.openIntents(Optional.empty(), 10));
+        assertThat(open).map(Intent::id).containsExactlyInAnyOrder(fetched.get(2).intent(), fetched.get(4).intent());
+        assertThat(bucket.apply(new ObjectCommand.AbandonWrite(REF, fetched.get(6).write())))
+                .isEqualTo(new Outcome.Refused(new Refusal.WriteCommitted()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestoreFindsEachRecalledObjectInItsPack(boolean inlineBytesSurvive) {
+        List<CommitObject> objects = bucket.tiered("a", 100);
+        List<Location> remote = locations(bucket.file, objects);
+        bucket.recall(bucket.fetch(objects));
+        assertThat(rows(bucket, "garbage")).hasSize(3);
+        Path copy = folder.resolve("copy.db");
+        bucket.file.copyTo(copy, Long.MAX_VALUE,
+                inlineBytesSurvive ? new InlineObjects.All() : new InlineObjects.None());
+
+        ContainerRefit.refit(copy, BatchedBucket.remote("backup"), NOW, ContainerRefit.Fate.STAYS,
+                new ContainerRefit.Manner(NOW, Writes.GRACES, new VolumesAtHand(Set.of())));
+
+        try (ContainerFile restored = ContainerFile.open(copy, REF)) {
+            assertThat(locations(restored, objects)).isEqualTo(IntStream.range(0, 100)
+                    .mapToObj(i -> inlineBytesSurvive && i % 2 == 1
+                            ? objects.get(i).metachunks().getFirst().location()
+                            : remote.get(i))
+                    .toList());
+            PackTable.Stored pack = restored.logged().read(file -> PackTable.get(file, 1));
+            assertThat(pack.versions()).isEqualTo(inlineBytesSurvive ? 50 : 100);
+            long notes = restored.logged().read(file -> GarbageTable.all(file, 0, 500)).stream()
+                    .filter(GarbageNote.RemoteBytes.class::isInstance).count();
+            assertThat(pack.notes()).isEqualTo(notes).isEqualTo(inlineBytesSurvive ? 3 : 0);
+        }
+    }
+
+    @Test
+    void aPageOfDueIntentsLeavesOutLaterReleases() {
+        List<CommitObject> objects = bucket.objects("a", 3);
+        bucket.importAll(objects);
+        List<IntentId> planned = bucket.plan(objects, TIER);
+        bucket.commit(planned.subList(0, 2), "pack");
+
+        DueIntents early = bucket.file.read(reads -> reads.dueIntents(Optional.empty(), 10, NOW.minusSeconds(1)));
+        DueIntents first = bucket.file.read(reads -> reads.dueIntents(Optional.empty(), 2, NOW));
+
+        assertThat(early.intents()).map(Intent::id).containsExactly(planned.getLast());
+        assertThat(early.nextRelease()).contains(NOW);
+        assertThat(early.next()).isEmpty();
+        assertThat(first.next()).contains(first.intents().get(1).id());
+    }
+
+    private static List<Location> locations(ContainerFile file, List<CommitObject> objects) {
+        return file.read(reads -> reads.only(objects.stream().map(CommitObject::version).toList())).stream()
+                .map(row -> row.orElseThrow().location()).toList();
+    }
+}
