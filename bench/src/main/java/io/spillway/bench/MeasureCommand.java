@@ -86,6 +86,8 @@ final class MeasureCommand implements Callable<Integer> {
         IMPORT,
         /** Memory while very many files are imported; only if asked for. */
         IMPORT_MEMORY,
+        /** The plan of an import with 1 ms added to each file-system call. */
+        IMPORT_WALK,
         /** A policy's first and repeated passes over one container; only if asked for, since to fill it takes long. */
         POLICY,
         /** A year of imports, tiering and expiration; only if asked for. */
@@ -102,13 +104,13 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, TREE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, PAGES, MOUNT, FUNCTIONS, SOAK and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, TREE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, IMPORT_WALK, PAGES, MOUNT, FUNCTIONS, SOAK and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(
                     EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
                             Part.DISTANCE, Part.PAUSES, Part.FLUSHES, Part.VOLUMES,
                             Part.MINIO, Part.REPAIR, Part.REVERSE,
-                            Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
+                            Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.IMPORT_WALK, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
                             Part.EARLIER, Part.LINE, Part.TREE, Part.PROTECT, Part.SOAK));
     @Mixin
     private LineOptions line = new LineOptions();
@@ -238,6 +240,7 @@ final class MeasureCommand implements Callable<Integer> {
             case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
             case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
             case IMPORT -> new Imports(bed, rclone, objects.orElse(100_000L), moved.orElse(4L));
+            case IMPORT_WALK -> new SlowWalk(bed, tree.source);
             case IMPORT_MEMORY -> new ImportMemory(bed, objects.orElse(1_000_000L));
             case SOAK -> new Soak(bed, objects.orElse(1_000_000L));
             case POLICY -> new RepeatedPass(bed, objects.orElse(10_000_000L));

@@ -52,6 +52,11 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
     }
 
     @Override
+    public boolean isScheduled(PolicyVersion policy) {
+        return runs.next(policy.policy().name()).isPresent();
+    }
+
+    @Override
     public void releaseEarly(ContainerName bucket, String prefix) throws ObjectStoreException, InterruptedException {
         Optional<Candidates.ContainerEntry> entry = find(bucket);
         if (entry.isPresent()) {
@@ -78,8 +83,7 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
 
     @Override
     public Losses losses() throws ObjectStoreException {
-        return object -> engine.readability().isLost(find(object.ref().container())
-                .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(object.ref().container())),
-                object.ref().key(), object.version());
+        return (bucket, objects) -> engine.readability()
+                .findLost(find(bucket).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)), objects);
     }
 }

@@ -61,7 +61,7 @@ final class TransferFactory {
     TransferRequests transfers(Tiering tiering, JobStore store, TargetProviders providers, TargetRecords targets,
             AlarmBook alarms) {
         Supplier<List<Path>> own = () -> providers.ownFolders(targets);
-        var transfers = new Transfers(cluster.store(), cluster.imports(), tiering,
+        var transfers = new Transfers(cluster.store(), cluster.imports(), cluster.batchReads(), tiering,
                 allowed(TransferConfiguration.IMPORT_FOLDERS, configuration.transfer().importFolders(), own),
                 allowed(TransferConfiguration.EXPORT_FOLDERS, configuration.transfer().exportFolders(), own),
                 // Two jobs together take at most half of the store's write buffers.

@@ -74,6 +74,11 @@ public interface Transfer extends AutoCloseable {
             return 1;
         }
 
+        /** The bytes that copying it may take, by which {@link ItemBatch batches} are cut. */
+        default long bytes() {
+            return 0;
+        }
+
         void plan(Tally tally) throws TransferException, ObjectStoreException;
 
         /** Copies what the destination lacks. The copy is durable when this returns. */

@@ -25,6 +25,7 @@ import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Authoriser;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectReader;
@@ -370,6 +371,10 @@ public final class ClusterNode implements AutoCloseable {
     /** Writes that keep the history of another system; they pass the same checks as those of {@link #store}. */
     public ObjectImports imports() {
         return store.imports();
+    }
+
+    public BatchReads batchReads() {
+        return store.batchReads();
     }
 
     /** Whether clients use the store just now. */

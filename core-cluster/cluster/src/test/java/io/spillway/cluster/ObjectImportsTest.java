@@ -8,7 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
@@ -19,7 +23,9 @@ import io.spillway.cluster.api.object.BytesSource;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.MultipartUploads;
+import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -31,6 +37,7 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.chunk.ChunkVolume;
+import io.spillway.cluster.directory.sqlite.DirectoryCounters;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
@@ -39,10 +46,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@Isolated("the directory's counters are those of the process")
 class ObjectImportsTest {
     private static final ContainerName BUCKET = new ContainerName("archive");
     private static final ObjectKey KEY = new ObjectKey("report.pdf");
@@ -161,5 +170,91 @@ class ObjectImportsTest {
         }
         assertThat(found).containsExactlyInAnyOrder(Map.of("version", version.value(), "size", "10"),
                 Map.of("upload", upload.value(), "size", "20"));
+    }
+
+    private static PutRequest ifAbsent(String key) {
+        return new PutRequest(BUCKET, new ObjectKey(key), ObjectAttributes.NONE, Set.of(), Optional.empty(),
+                WriteCondition.IF_ABSENT);
+    }
+
+    private long countChunks() throws Exception {
+        long chunks = 0;
+        for (ChunkVolume volume : node.conscience().volumes()) {
+            chunks += volume.list(Optional.empty(), 1000).size();
+        }
+        return chunks;
+    }
+
+    @Test
+    void aBatchKeepsWhatAClientWroteMeanwhileAndLeavesNoChunkBehind() throws Exception {
+        try (ObjectImports.Batch batch = node.imports().beginBatch(CONTEXT, BUCKET)) {
+            for (String key : List.of("a", "taken", "z")) {
+                batch.add(ifAbsent(key), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
+            }
+            assertThatThrownBy(() -> batch.add(ifAbsent("short"), new SourceHistory(OLD, Optional.empty(), List.of(7L)),
+                    BytesSource.of(new byte[10]))).isInstanceOf(ObjectStoreException.WrongLength.class);
+            node.store().put(CONTEXT, ifAbsent("taken"), BytesSource.of(new byte[20]));
+
+            assertThat(batch.commit()).extracting(ObjectKey::value).containsExactlyInAnyOrder("a", "z");
+        }
+        try (ObjectImports.Batch discarded = node.imports().beginBatch(CONTEXT, BUCKET)) {
+            discarded.add(ifAbsent("never"), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
+        }
+
+        assertThat(node.store().list(CONTEXT, BUCKET, new ListRequest("", "", "", 10)).objects())
+                .extracting(ObjectStat::size).containsExactly(10L, 20L, 10L);
+        assertThat(countChunks()).isEqualTo(3);
+    }
+
+    @Test
+    void aBatchIsRefusedToOtherAccounts() {
+        var other = new RequestContext(new Principal.AccountPrincipal(new AccountName("other"), "key", KeyRights.ALL),
+                "test", Instant.MAX);
+
+        assertThatThrownBy(() -> node.imports().beginBatch(other, BUCKET))
+                .isInstanceOf(ObjectStoreException.AccessDenied.class);
+    }
+
+    @Test
+    void aBatchLargerThanALogEntryIsSplit() throws Exception {
+        var large = new ObjectAttributes(Map.of(), Map.of("note", "x".repeat(30_000)));
+        try (ObjectImports.Batch batch = node.imports().beginBatch(CONTEXT, BUCKET)) {
+            for (int i = 0; i < 40; i++) {
+                batch.add(new PutRequest(BUCKET, new ObjectKey("key" + i), large, Set.of(), Optional.empty(),
+                        WriteCondition.IF_ABSENT), SourceHistory.of(OLD), BytesSource.of(new byte[10]));
+            }
+
+            assertThat(batch.commit()).hasSize(40);
+        }
+        assertThat(countChunks()).isEqualTo(40);
+    }
+
+    @Test
+    void anyChoiceOfKeysIsFoundAmongOthers() throws Exception {
+        List<String> letters = IntStream.of(0, '/', 'a', 'b', 0xd7ff, 0xe000, 0x10000, Character.MAX_CODE_POINT)
+                .mapToObj(Character::toString).toList();
+        Random random = new Random(1);
+        List<ObjectKey> keys = Stream.generate(() -> random.ints(1 + random.nextInt(4), 0, letters.size())
+                .mapToObj(letters::get).collect(Collectors.joining())).distinct().limit(600).map(ObjectKey::new).toList();
+        Set<ObjectKey> stored;
+        try (ObjectImports.Batch batch = node.imports().beginBatch(CONTEXT, BUCKET)) {
+            for (ObjectKey key : keys.subList(0, 400)) {
+                batch.add(ifAbsent(key.value()), SourceHistory.of(OLD), BytesSource.of(new byte[0]));
+            }
+            long commands = DirectoryCounters.commands();
+            stored = batch.commit();
+            assertThat(DirectoryCounters.commands() - commands).isLessThan(10);
+        }
+        assertThat(stored).hasSize(400);
+        long statements = DirectoryCounters.statements();
+        assertThat(node.batchReads().find(BUCKET, stored)).hasSize(400);
+        assertThat(DirectoryCounters.statements() - statements).isLessThan(100);
+
+        for (int oneIn : new int[]{1, 2, 5, 20, 100}) {
+            List<ObjectKey> wanted = keys.stream().filter(_ -> random.nextInt(oneIn) == 0).toList();
+
+            assertThat(node.batchReads().find(BUCKET, wanted).keySet())
+                    .isEqualTo(wanted.stream().filter(stored::contains).collect(Collectors.toSet()));
+        }
     }
 }

@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -160,15 +161,20 @@ final class ModelBucket {
         });
     }
 
-    /** Imports a folder with one file that is old, but in use. The bucket must have no settings. */
-    void importFile(Site site, String key, byte[] body) throws Exception {
+    /** Imports a batch of two files that are old, but in use. The second is inline. The bucket must have no settings. */
+    void importFiles(Site site, String key, byte[] body) throws Exception {
         Path share = Files.createTempDirectory(site.nodes.getFirst().data.getParent(), "share");
-        Files.setLastModifiedTime(Files.write(share.resolve(key), body),
-                FileTime.from(Instant.now().minus(Duration.ofDays(400))));
+        var files = List.of(Map.entry(key, body), Map.entry(key + "-head", Arrays.copyOf(body, 100)));
+        for (var file : files) {
+            Files.setLastModifiedTime(Files.write(share.resolve(file.getKey()), file.getValue()),
+                    FileTime.from(Instant.now().minus(Duration.ofDays(400))));
+        }
         site.run(tenant.namespace, "import --yes --wait --limit 2m", share, name);
-        object(key).acknowledge(String.join(" ", Client.digest("MD5", body),
-                '"' + HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(body)) + '"', "", "", "", "",
-                ""));
+        for (var file : files) {
+            String etag = HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(file.getValue()));
+            object(file.getKey()).acknowledge(
+                    String.join(" ", Client.digest("MD5", file.getValue()), '"' + etag + '"', "", "", "", "", ""));
+        }
     }
 
     /** @param key with or without a version; a version must not be the current one */

@@ -28,7 +28,7 @@ final class OperatorActions {
                     on -> ClientActions
                             .emptyBucket(on, on.any(on.tenants.stream().filter(tenant -> !tenant.isLeaver()).toList()),
                                     "imported")
-                            .importFile(on.primary, "file", ClientActions.body(on.random))),
+                            .importFiles(on.primary, "file", ClientActions.body(on.random))),
             new Action("drain", 2, OperatorActions::drain),
             new Action("join", 5, on -> on.pairing.isEmpty() && on.primary.nodes.size() < on.plan.nodes(),
                     OperatorActions::join),

@@ -97,7 +97,7 @@ final class ProtectionActions {
         }
         if (on.hidesFaults() && !bucket.has("encryption")) {
             on.note("import a backdated file into " + bucket);
-            bucket.importFile(on.primary, on.newName("backdated"), ClientActions.body(on.random));
+            bucket.importFiles(on.primary, on.newName("backdated"), ClientActions.body(on.random));
         }
         before.rollBack(on);
     }

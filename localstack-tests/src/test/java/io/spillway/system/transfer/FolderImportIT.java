@@ -509,4 +509,47 @@ class FolderImportIT {
         ForeignTree.verify(out);
     }
 
+
+    @Test
+    void smallFilesShareLogCommands() throws Exception {
+        int files = 2500;
+        for (int i = 0; i < files; i++) {
+            oldFile(share, "%d/%d".formatted(i % 3, i), i % 50 == 0 ? 20_000 : 100);
+        }
+        sh(share, "find . -type f -exec touch -a -d 2020-01-01 {} +");
+
+        double commands = metric("spillway_directory_commands_total");
+        assertThat(objects(operator.ask("import", share, "batches", "--wait"), "/progress/copied")).isEqualTo(files);
+        assertThat(metric("spillway_directory_commands_total") - commands).isLessThan(files / 10.0);
+
+        
+        assertThat(objects(operator.ask("import", share, "batches", "--wait"), "/report/identical")).isEqualTo(files);
+        
+
+        operator.ask("export", "batches", out, "--wait");
+        sh(share, "diff -r . '" + out + "'");
+    }
+
+    private static double metric(String name) throws Exception {
+        String token = Files.readString(launch.data().resolve("admin-token")).strip();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(HttpRequest.newBuilder(appliance.admin().resolve("/metrics"))
+                    .header("Authorization", "Bearer " + token).build(), BodyHandlers.ofString()).body().lines()
+                    .filter(line -> line.startsWith(name))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ')))).max().orElseThrow();
+        }
+    }
+
+    @Test
+    @Tag("faults") // It writes more than a GiB.
+    void aLargeImportRunsItsPolicyWithoutBeingAsked() throws Exception {
+        sh(share, "truncate -s 220M 1 2 3 4 5; echo rest > 6; touch -d 2015-01-01 *");
+        operator.apply("flowing", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
+
+        operator.ask("import", share, "flowing", "--wait");
+
+        Poll.awaitThat("all objects in the target", Operator.SOON,
+                () -> s3.listObjectsV2(request -> request.bucket("flowing")).contents().stream()
+                        .filter(object -> !object.storageClassAsString().equals("STANDARD")).count() == 6);
+    }
 }

@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import io.spillway.system.appliance.ApplianceCredentials;
 import io.spillway.system.appliance.ApplianceProcess;
 import io.spillway.system.appliance.ApplianceProcess.Launch;
+import io.spillway.system.appliance.EmbeddedAppliance;
 import io.spillway.system.appliance.Poll;
+import io.spillway.system.appliance.RunningAppliance;
 import io.spillway.system.disk.LoopDisk;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +60,27 @@ class ImportPowerCutIT {
                             .isEqualTo(bytes(key, SIZE));
                 }
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(LoopDisk.Kind.class)
+    void everyExportedFileIsOnTheDisk(LoopDisk.Kind kind) throws Exception {
+        Path share = folder.resolve("share");
+        for (int i = 0; i < 100; i++) {
+            oldFile(share, i % 3 + "/f" + i, SIZE);
+        }
+        Launch launch = Launch.on(folder.resolve("data"));
+        Operator operator = new Operator(launch.data());
+        try (LoopDisk disk = LoopDisk.make(kind, folder, 2L << 30);
+                RunningAppliance _ = EmbeddedAppliance.start(launch)) {
+            operator.ask("import", share, "kept", "--wait");
+            operator.ask("export", "kept/", disk.mountPoint(), "--wait");
+
+            disk.cutPower();
+            disk.mountAgain();
+
+            Operator.sh(share, "diff -r -x lost+found . '" + disk.mountPoint() + "'");
         }
     }
 }

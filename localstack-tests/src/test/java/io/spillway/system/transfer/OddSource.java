@@ -6,8 +6,10 @@ import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,6 +28,10 @@ final class OddSource implements AutoCloseable {
     /** By key, the newest first. */
     final List<Version> versions = new CopyOnWriteArrayList<>();
     volatile boolean versioned;
+    /** With a name, the source also serves tags: one for each object that has the header of their count. */
+    volatile String serverName = "";
+    /** The method or subresource of each request for an object. */
+    final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
@@ -71,7 +77,17 @@ final class OddSource implements AutoCloseable {
         Map<String, String> query = Stream.of(String.valueOf(exchange.getRequestURI().getQuery()).split("&"))
                 .map(pair -> (pair + "=").split("=", -1)).collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
         String key = exchange.getRequestURI().getPath().replaceFirst("/odd/?", "");
-        if (query.containsKey("versioning")) {
+        if (!key.isEmpty()) {
+            requests.add(Stream.of("tagging", "acl").filter(query::containsKey).findAny()
+                    .orElse(exchange.getRequestMethod()));
+        }
+        if (!serverName.isEmpty()) {
+            exchange.getResponseHeaders().add("Server", serverName);
+        }
+        if (!serverName.isEmpty() && query.containsKey("tagging")) {
+            send(exchange, 200, "<Tagging><TagSet>" + (current(key).headers.containsKey("x-amz-tagging-count")
+                    ? "<Tag><Key>keep</Key><Value>yes</Value></Tag>" : "") + "</TagSet></Tagging>");
+        } else if (query.containsKey("versioning")) {
             send(exchange, 200, "<VersioningConfiguration>" + (versioned ? "<Status>Enabled</Status>" : "")
                     + "</VersioningConfiguration>");
         } else if (query.containsKey("max-keys") || query.containsKey("prefix")) {

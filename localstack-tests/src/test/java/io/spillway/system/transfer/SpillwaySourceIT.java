@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.spillway.system.appliance.ApplianceCredentials;
@@ -134,6 +136,26 @@ class SpillwaySourceIT extends S3ImportContract {
             source.versions.forEach(version -> version.status = 200);
 
             assertThat(objects(operator.ask("transfers", "show", id, "--wait"), "/report/identical")).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void anUntaggedObjectOfMinioIsNeverAskedForItsTags() throws Exception {
+        operator.apply("counted-requests", "{ name: old, when: object.age > days(36500), then: { expire: {} } }");
+        try (OddSource source = new OddSource()) {
+            source.serverName = "MinIO";
+            IntStream.range(10, 29).forEach(number -> source.add("plain" + number, "text"));
+            source.add("tagged", "text").headers.put("x-amz-tagging-count", "1");
+
+            operator.ask(source.command("counted-requests", "--wait"));
+
+            assertThat(Collections.frequency(source.requests, "GET")).isEqualTo(20);
+            assertThat(Collections.frequency(source.requests, "HEAD")).as("the plan's sample and the comparison")
+                    .isEqualTo(40);
+            assertThat(Collections.frequency(source.requests, "tagging")).as("two probes, and twice the tagged one")
+                    .isEqualTo(4);
+            assertThat(copy.getObjectTagging(request -> request.bucket("counted-requests").key("tagged")).tagSet())
+                    .hasSize(1);
         }
     }
 

@@ -3,6 +3,7 @@ package io.spillway.tier.evidence;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +19,11 @@ import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
-import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.transition.Candidates;
@@ -77,11 +78,17 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
         return losses;
     }
 
-    /** Whether the bytes of one version are known to be damaged or gone. */
-    public boolean isLost(ContainerEntry bucket, ObjectKey key, VersionId version) throws ObjectStoreException {
-        return mayHaveDamage(bucket.ref())
-                && losses(bucket, candidates.exact(bucket.ref(), key, version).stream().toList()).values().stream()
-                        .anyMatch(Loss::isDamage);
+    /** The versions among these whose bytes are known to be damaged or gone. */
+    public Set<VersionId> findLost(ContainerEntry bucket, List<ObjectStat> objects) throws ObjectStoreException {
+        if (!mayHaveDamage(bucket.ref())) {
+            return Set.of();
+        }
+        List<Candidate> versions = new ArrayList<>();
+        for (ObjectStat object : objects) {
+            candidates.exact(bucket.ref(), object.ref().key(), object.version()).ifPresent(versions::add);
+        }
+        return losses(bucket, versions).entrySet().stream().filter(loss -> loss.getValue().isDamage())
+                .map(Map.Entry::getKey).collect(Collectors.toSet());
     }
 
     /** False if a walk over the bucket would find no damage. */

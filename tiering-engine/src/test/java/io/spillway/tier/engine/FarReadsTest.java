@@ -20,13 +20,17 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectFilters;
+import io.spillway.cluster.api.object.ObjectReader.ListRequest;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.line.TransferMemory;
+import io.spillway.tier.node.TestNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -284,5 +288,55 @@ class FarReadsTest extends FarTargetScenario {
         }
         assertThat(asked).hasSize(1);
         assertThat(fetched()).isBetween(1_150_000L, 1_160_000L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBatchReadsItsPackOnceAndLeavesOutADamagedObject(boolean encrypted) throws Exception {
+        if (!encrypted) {
+            keys.turnOff();
+        }
+        archiveSmall(50);
+        List<ObjectStat> objects = node.cluster().store()
+                .list(node.context(), TestNode.BUCKET, new ListRequest("folder/", "", "", 50)).objects();
+        // The flipped bit is in the second object, which is not compressed.
+        faults.onOpen((store, ref, range) -> flipBit(store.open(ref, range), LENGTH * 3 / 2));
+
+        List<Optional<ObjectContent>> contents = node.cluster().batchReads().fetch(TestNode.BUCKET, objects);
+
+        assertThat(asked).hasSize(1);
+        assertThat(contents.get(1)).isEmpty();
+        for (int i : IntStream.range(0, 50).filter(object -> object != 1).toArray()) {
+            ByteBuffer read = ByteBuffer.allocate(LENGTH);
+            contents.get(i).orElseThrow().read(read);
+            assertThat(read.array()).isEqualTo(small(i));
+        }
+    }
+
+    private static CloudContent flipBit(CloudContent content, int offset) {
+        return new CloudContent() {
+            private int position;
+
+            @Override
+            public long length() {
+                return content.length();
+            }
+
+            @Override
+            public int read(ByteBuffer target) throws CloudException {
+                int index = target.position() + offset - position;
+                int read = content.read(target);
+                if (position <= offset && offset < position + read) {
+                    target.put(index, (byte) (target.get(index) ^ 1));
+                }
+                position += read;
+                return read;
+            }
+
+            @Override
+            public void close() {
+                content.close();
+            }
+        };
     }
 }

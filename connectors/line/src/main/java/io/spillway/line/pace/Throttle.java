@@ -30,6 +30,11 @@ public final class Throttle {
         bytesPerSecond = rate == 0 ? Double.POSITIVE_INFINITY : rate;
     }
 
+    /** Infinite without a limit. */
+    public double bytesPerSecond() {
+        return bytesPerSecond;
+    }
+
     public void stop() {
         stopped = true;
     }

@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.object.ObjectContent;
@@ -39,11 +41,13 @@ public final class Bucket {
             Instant.MAX);
 
     private final ObjectStore store;
+    private final BatchReads reads;
     private final TransferRequest request;
     private final ContainerName name;
     private final Tiering.Losses losses;
 
-    public Bucket(ObjectStore store, TransferRequest request, Tiering.Losses losses) {
+    public Bucket(ObjectStore store, BatchReads reads, TransferRequest request, Tiering.Losses losses) {
+        this.reads = reads;
         this.losses = losses;
         this.store = store;
         this.request = request;
@@ -102,7 +106,27 @@ public final class Bucket {
 
     /** Whether the object's bytes are gone, as after a restore; then it is no copy of anything. */
     public boolean isLost(ObjectStat object) throws ObjectStoreException {
-        return losses.include(object);
+        return !findLost(List.of(object)).isEmpty();
+    }
+
+    public Set<VersionId> findLost(List<ObjectStat> objects) throws ObjectStoreException {
+        return objects.isEmpty() ? Set.of() : losses.among(name, objects);
+    }
+
+    /** Calls {@link BatchReads#find}. A bucket that is still to be created has no objects. */
+    public Map<ObjectKey, BatchReads.Listed> findAll(List<ObjectKey> keys) throws ObjectStoreException {
+        try (var _ = Work.waitFor(Wait.DISK)) {
+            return reads.find(name, keys);
+        } catch (ObjectStoreException.NoSuchContainer _) {
+            return Map.of();
+        }
+    }
+
+    /** Calls {@link BatchReads#fetch}. */
+    public List<Optional<ObjectContent>> fetch(List<ObjectStat> objects) throws ObjectStoreException {
+        try (var _ = Work.waitFor(Wait.DISK)) {
+            return reads.fetch(name, objects);
+        }
     }
 
     /** Opens the content that clients uploaded, which for a Swift large object is that of its segments. */

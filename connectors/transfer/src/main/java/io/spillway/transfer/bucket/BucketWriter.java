@@ -26,6 +26,7 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.schedule.Hardware;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
 import io.spillway.line.pace.Throttle;
@@ -37,8 +38,8 @@ public final class BucketWriter {
     /** Bytes that pass the throttle before a write begins, so that small objects never sleep while they hold a buffer. */
     private static final long PREPAID = 1 << 20;
     private static final long LARGE = 8 << 20;
-    /** More streams make a disk seek, and lose more work in a crash. */
-    private static final int LARGE_AT_ONCE = 4;
+    /** Each stream can keep a core busy with MD5. More streams make a disk seek, and lose more work in a crash. */
+    private static final int LARGE_AT_ONCE = Hardware.here().scale(4, 32, 128);
 
     private final ObjectStore store;
     private final ObjectImports imports;
@@ -131,6 +132,10 @@ public final class BucketWriter {
         }
     }
 
+    public ObjectImports.Batch beginBatch() throws ObjectStoreException {
+        return imports.beginBatch(context, name);
+    }
+
     public void putMarker(ObjectKey key, Instant modified, WriteCondition condition) throws ObjectStoreException {
         imports.importMarker(context, name, key, modified, condition);
     }
@@ -173,6 +178,17 @@ public final class BucketWriter {
             queueFor(buffers);
             try (var _ = Work.waitFor(Wait.DISK)) {
                 return imports.importObject(context, request, history, throttled(source));
+            } finally {
+                buffers.release();
+            }
+        }
+
+        /** Writes the body, and leaves the commit to the batch. */
+        public void add(ObjectImports.Batch batch, PutRequest request, SourceHistory history, ObjectSource source)
+                throws ObjectStoreException, IOException {
+            queueFor(buffers);
+            try (var _ = Work.waitFor(Wait.DISK)) {
+                batch.add(request, history, throttled(source));
             } finally {
                 buffers.release();
             }

@@ -15,6 +15,8 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
+import io.spillway.policy.fact.Facts.ElapsedFact;
+import io.spillway.policy.predicate.Predicate;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Effect;
 import io.spillway.transfer.Transfer.Notice;
@@ -24,6 +26,20 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
     /** Whether any policy governs the bucket; otherwise an object's facts need not be fetched. */
     public boolean matters() {
         return !policies.isEmpty();
+    }
+
+    /** Whether the rules ask only for what a listing of an S3 source shows: key, size, age and order of versions. */
+    public boolean needsOnlyListing() {
+        return policies.stream().map(PolicyVersion::policy).allMatch(policy -> !policy.retains()
+                && policy.rules().stream().allMatch(rule -> rule.pressure() == null
+                        && rule.when().leaves().allMatch(Forecast::isListed)));
+    }
+
+    private static boolean isListed(Predicate.Leaf leaf) {
+        return leaf instanceof Predicate.SizeIs || leaf instanceof Predicate.CreatedIs
+                || leaf instanceof Predicate.KeyStartsWith || leaf instanceof Predicate.PlaceIs
+                || leaf instanceof Predicate.IsSet
+                || (leaf instanceof Predicate.ElapsedIs elapsed && elapsed.fact() == ElapsedFact.AGE);
     }
 
     /** Whether the {@link #notices} may warn, which they can only after a whole pass. */

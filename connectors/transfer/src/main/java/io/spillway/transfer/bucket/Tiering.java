@@ -2,9 +2,11 @@ package io.spillway.transfer.bucket;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy.PolicyVersion;
@@ -16,6 +18,9 @@ public interface Tiering {
 
     /** Asks for a run of a policy now, and returns at once. Returns the reason if it cannot run. */
     Optional<String> run(PolicyVersion policy);
+
+    /** False if the policy is paused or frozen, or runs only on request. */
+    boolean isScheduled(PolicyVersion policy);
 
     /** Releases the local copies of objects under a prefix that are verified in a target, even if a rule would keep them longer. */
     void releaseEarly(ContainerName bucket, String prefix) throws ObjectStoreException, InterruptedException;
@@ -34,7 +39,7 @@ public interface Tiering {
 
     /** Knows the objects that are still listed, but whose bytes are gone. It reads only metadata. */
     interface Losses {
-        boolean include(ObjectStat object) throws ObjectStoreException;
+        Set<VersionId> among(ContainerName bucket, List<ObjectStat> objects) throws ObjectStoreException;
     }
 
     /** In bytes of objects: an object with two copies counts once. */

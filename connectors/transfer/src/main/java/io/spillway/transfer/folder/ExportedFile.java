@@ -8,22 +8,22 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 
-import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
 import io.spillway.line.pace.Throttle;
+import org.jspecify.annotations.Nullable;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -36,15 +36,14 @@ import static java.time.temporal.ChronoField.NANO_OF_SECOND;
 public final class ExportedFile {
     private static final int NAME_MAX = 255;
 
-    private final Path root;
-    private final List<String> segments;
+    private final Path folder;
     private final Path path;
     private final FileMetadata metadata;
     private final int type;
     private final int permissions;
-    private final int rootPermissions;
     private final Instant modified;
     private final Map<String, byte[]> extended;
+    private @Nullable String temporaryName;
 
     /**
      * Describes the file of an object.
@@ -53,14 +52,10 @@ public final class ExportedFile {
      * @param rootPermissions of the export's folder, for whatever has none recorded
      */
     ExportedFile(Path root, int rootPermissions, String name, ObjectStat object) {
-        this.root = root;
-        this.rootPermissions = rootPermissions;
-        segments = segments(name);
-        Path below = root;
-        for (String segment : segments) {
-            below = FileNames.resolve(below, segment);
-        }
-        path = below;
+        path = FileNames.isAscii(name)
+                ? root.resolve(name)
+                : segments(name).stream().reduce(root, FileNames::resolve, Path::resolve);
+        folder = Objects.requireNonNull(path.getParent());
         metadata = FileMetadata.read(object.attributes().metadata(), name.endsWith("/"));
         extended = StoredAttributes.read(object.attributes().metadata());
         boolean link = (metadata.isLink() && object.size() > 0 && object.size() < Posix.PATH_MAX)
@@ -104,12 +99,33 @@ public final class ExportedFile {
         return type;
     }
 
-    /** What is at its place now. Something behind a symbolic link is not. */
-    Optional<FileStatus> existing() throws IOException {
+    Path folder() {
+        return folder;
+    }
+
+    /** It is the same at each attempt, so that a resumed job removes what a crash left. */
+    String temporaryName() {
+        if (temporaryName == null) {
+            temporaryName = ".spillway-" + UUID.nameUUIDFromBytes(FileNames.name(path).getBytes(UTF_8));
+        }
+        return temporaryName;
+    }
+
+    /**
+     * What is at its place now. Something behind a symbolic link is not.
+     *
+     * @param realFolders remembers which folders exist without a link in their path
+     */
+    Optional<FileStatus> existing(Map<Path, Boolean> realFolders) throws IOException {
         try {
-            Path parent = path.resolve("..").normalize();
-            return parent.toRealPath().equals(parent) ? Optional.of(FileStatus.of(path)) : Optional.empty();
+            Boolean real = realFolders.get(folder);
+            if (real == null) {
+                real = folder.toRealPath().equals(folder);
+                realFolders.put(folder, real);
+            }
+            return real ? Optional.of(FileStatus.of(path)) : Optional.empty();
         } catch (NoSuchFileException _) {
+            realFolders.putIfAbsent(folder, false);
             return Optional.empty();
         }
     }
@@ -132,6 +148,9 @@ public final class ExportedFile {
 
     /** File systems keep times in steps of their own. */
     private boolean hasTime(FileStatus file) {
+        if (file.modified().equals(modified)) {
+            return true;
+        }
         return file.modified().getEpochSecond() == modified.getEpochSecond()
                 && IntStream.of(1, 100, 1000, 1_000_000, 1_000_000_000)
                         .anyMatch(step -> file.modified().get(NANO_OF_SECOND) == modified.get(NANO_OF_SECOND) / step
@@ -143,33 +162,26 @@ public final class ExportedFile {
     }
 
     /**
-     * Writes the file under a temporary name, syncs it and renames it, so that a crash leaves the old file or the new one.
+     * Writes the file or link under its temporary name.
      *
+     * @param sync false if the caller makes it durable
      * @return whether the owner could be set
      */
-    boolean write(ObjectContent content, Throttle throttle) throws IOException, ObjectStoreException {
-        if (type == FileStatus.FOLDER) {
-            createFolders(segments);
-            return true;
-        }
-        Path folder = createFolders(segments.subList(0, segments.size() - 1));
-        // The same name at each attempt, so that a resumed job removes what a crash left.
-        Path temporary = folder.resolve(".spillway-" + UUID.nameUUIDFromBytes(segments.getLast().getBytes(UTF_8)));
-        Files.deleteIfExists(temporary);
-        try {
-            boolean owned = type == FileStatus.LINK
-                    ? writeLink(temporary, content)
-                    : writeFile(temporary, content, throttle);
-            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-            FileTrees.sync(folder);
-            return owned;
-        } catch (IOException | ObjectStoreException | RuntimeException e) {
+    boolean write(Path temporary, ObjectContent content, Throttle throttle, boolean sync)
+            throws IOException, ObjectStoreException {
+        if (type == FileStatus.LINK) {
             Files.deleteIfExists(temporary);
-            throw e;
+            return writeLink(temporary, content);
+        }
+        try {
+            return writeFile(temporary, content, throttle, sync);
+        } catch (FileAlreadyExistsException _) {
+            Files.delete(temporary);
+            return writeFile(temporary, content, throttle, sync);
         }
     }
 
-    private boolean writeFile(Path temporary, ObjectContent content, Throttle throttle)
+    private boolean writeFile(Path temporary, ObjectContent content, Throttle throttle, boolean sync)
             throws IOException, ObjectStoreException {
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(content.stat().size(), 1, ObjectContent.PREFERRED_BUFFER));
         try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
@@ -179,7 +191,9 @@ public final class ExportedFile {
                 writeback.write(buffer);
             }
             boolean owned = setAttributes(temporary);
-            writeback.finish();
+            if (sync) {
+                writeback.finish();
+            }
             return owned;
         }
     }
@@ -240,25 +254,5 @@ public final class ExportedFile {
         } catch (FileSystemException _) {
             return false;
         }
-    }
-
-    private Path createFolders(List<String> names) throws IOException {
-        Path folder = root;
-        for (String name : names) {
-            Path parent = folder;
-            folder = FileNames.resolve(parent, name);
-            if (!Files.isDirectory(folder, NOFOLLOW_LINKS)) {
-                try {
-                    Files.createDirectory(folder);
-                    Files.setAttribute(folder, "unix:mode", rootPermissions, NOFOLLOW_LINKS);
-                    FileTrees.sync(parent);
-                } catch (FileAlreadyExistsException e) {
-                    if (!Files.isDirectory(folder, NOFOLLOW_LINKS)) {
-                        throw new IOException(name + " is a file or a symbolic link, not a folder", e);
-                    }
-                }
-            }
-        }
-        return folder;
     }
 }

@@ -33,11 +33,23 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
         String mode = Integer.toOctalString(file.mode());
         String uid = Integer.toUnsignedString(file.uid());
         String gid = Integer.toUnsignedString(file.gid());
-        return Map.of("mtime", seconds(file.modified()).stripTrailingZeros().toPlainString(),
+        return Map.of("mtime", mtime(file),
                 "atime", file.accessed().toString(), "mode", mode, "uid", uid, "gid", gid,
                 "file-mtime", seconds(file.modified()).unscaledValue() + "ns",
                 "file-atime", seconds(file.accessed()).unscaledValue() + "ns",
                 "file-permissions", mode, "file-owner", uid, "file-group", gid);
+    }
+
+    private static String mtime(FileStatus file) {
+        return seconds(file.modified()).stripTrailingZeros().toPlainString();
+    }
+
+    /** Whether {@link #write} made this metadata of the file as it is now. It saves parsing for the usual object. */
+    static boolean isWrittenOf(Map<String, String> metadata, FileStatus file) {
+        return mtime(file).equals(metadata.get("mtime"))
+                && Integer.toOctalString(file.mode()).equals(metadata.get("file-permissions"))
+                && Integer.toUnsignedString(file.uid()).equals(metadata.get("file-owner"))
+                && Integer.toUnsignedString(file.gid()).equals(metadata.get("file-group"));
     }
 
     /** Repeats a link's target if it fits, so that ls -l in a mount reads no object, which might be tiered. */

@@ -1,9 +1,8 @@
 package io.spillway.transfer.folder;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -28,11 +27,14 @@ record FileOmissions(FolderWalk.Entry.Found entry) implements Transfer.Item {
     @Override
     public void plan(Tally tally) {
         try {
-            if (entry.status().type() != FileStatus.FOLDER && Files.getAttribute(entry.path(), "unix:nlink",
-                    LinkOption.NOFOLLOW_LINKS) instanceof Integer links && links > 1) {
-                tally.report(Kind.HARD_LINK, name(), "one of " + links + " names");
+            if (entry.status().type() != FileStatus.FOLDER && entry.status().links() > 1) {
+                tally.report(Kind.HARD_LINK, name(), "one of " + entry.status().links() + " names");
             }
-            Posix.attributeNames(entry.path()).stream().filter(attribute -> !attribute.equals(SELINUX))
+            List<String> names = Posix.attributeNames(entry.path());
+            if (names.isEmpty()) {
+                return;
+            }
+            names.stream().filter(attribute -> !attribute.equals(SELINUX))
                     .collect(Collectors.groupingBy(
                             attribute -> ACLS.contains(attribute) ? Kind.ACL : Kind.EXTENDED_ATTRIBUTES, TreeMap::new,
                             Collectors.joining(", ")))

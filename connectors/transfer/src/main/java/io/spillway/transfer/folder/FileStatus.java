@@ -14,11 +14,16 @@ import java.util.Objects;
  *
  * @param mode type and permissions, as in {@code st_mode}
  */
-public record FileStatus(int mode, int uid, int gid, long size, Instant modified, Instant accessed, Instant changed) {
+public record FileStatus(int mode, int uid, int gid, long size, Instant modified, Instant accessed, Instant changed,
+        int links) {
     public static final int TYPE = 0170000;
     public static final int FILE = 0100000;
     public static final int FOLDER = 0040000;
     public static final int LINK = 0120000;
+
+    public FileStatus(int mode, int uid, int gid, long size, Instant modified, Instant accessed, Instant changed) {
+        this(mode, uid, gid, size, modified, accessed, changed, 1);
+    }
 
     /** Of the entry itself, also if it is a symbolic link. */
     static FileStatus of(Path path) throws IOException {
@@ -27,10 +32,10 @@ public record FileStatus(int mode, int uid, int gid, long size, Instant modified
 
     static FileStatus read(Path path, LinkOption... options) throws IOException {
         Map<String, Object> all = Files.readAttributes(path,
-                "unix:mode,uid,gid,size,lastModifiedTime,lastAccessTime,ctime", options);
+                "unix:mode,uid,gid,size,lastModifiedTime,lastAccessTime,ctime,nlink", options);
         return new FileStatus((int) get(all, "mode"), (int) get(all, "uid"), (int) get(all, "gid"),
                 (long) get(all, "size"), time(all, "lastModifiedTime"), time(all, "lastAccessTime"),
-                time(all, "ctime"));
+                time(all, "ctime"), (int) get(all, "nlink"));
     }
 
     private static Object get(Map<String, Object> all, String name) {

@@ -6,9 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.Semaphore;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
@@ -17,9 +20,13 @@ import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectReader.Listing;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Hardware;
+import io.spillway.line.meter.Wait;
+import io.spillway.line.meter.Work;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.ItemBatch;
 import io.spillway.transfer.PartsDigest;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
@@ -29,17 +36,22 @@ import io.spillway.transfer.TransferRequest;
 import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.Bucket;
+import io.spillway.transfer.folder.ExportWriter.Destination;
 
 /** Copies the current objects of a bucket into a folder, with their times, modes and owners. Deletes nothing there. */
 public final class FolderExport implements Transfer {
     /** Below this, a write that failed is taken for a full disk. */
     private static final long NEARLY_FULL = 1 << 20;
+    private static final int BATCH_FILES = 256;
 
     private final TransferRequest request;
     private final Folder folder;
     private final AllowedFolders allowed;
     private final Bucket bucket;
     private final Throttle throttle;
+    /** The bytes that the batches of this job may hold in memory. */
+    private final Semaphore memory = new Semaphore(
+            Math.clamp(Hardware.here().heap() / 32, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
 
     public FolderExport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
             Throttle throttle) {
@@ -84,11 +96,11 @@ public final class FolderExport implements Transfer {
         Path root = allowed.open(folder);
         Destination destination;
         try {
-            destination = new Destination(root, FileStatus.of(root).mode() & 0777, allowed.ownFolders());
+            destination = Destination.of(root, allowed.ownFolders());
         } catch (IOException e) {
             throw unreachable(e);
         }
-        return new Items() {
+        Items objects = new Items() {
             private final Deque<Item> page = new ArrayDeque<>();
             // The object whose key is the prefix itself stands for the export's folder, and is passed over.
             private Optional<String> next = Optional.of(request.prefix() + after);
@@ -105,30 +117,115 @@ public final class FolderExport implements Transfer {
                         if (!excludes.matches(name)) {
                             page.add(ExportedFile.objection(name, object.size())
                                     .<Item>map(why -> new Skipped(name, Kind.BAD_NAME, why))
-                                    .orElseGet(() -> new Exported(name, object.ref().key(), destination)));
+                                    .orElseGet(() -> new Exported(name, object, destination)));
                         }
                     }
                 }
                 return Optional.ofNullable(page.poll());
             }
         };
+        return ItemBatch.group(objects, BATCH_FILES, throttle, members -> new Batch(members, destination));
     }
 
     @Override
     public void conclude(Tally compared) {}
 
-    /** The export's folder, its permissions, and the appliance's own folders, which may lie inside it. */
-    private record Destination(Path root, int permissions, Set<Path> own) {}
+    /** Objects that share their requests to a target, and their syncs. */
+    private final class Batch extends ItemBatch {
+        private final List<Exported> objects = members(Exported.class);
+        private final Destination destination;
+
+        Batch(List<Item> members, Destination destination) {
+            super(members, throttle);
+            this.destination = destination;
+        }
+
+        @Override
+        protected void lookUp() {
+            Map<Path, Boolean> realFolders = new HashMap<>();
+            objects.forEach(object -> object.realFolders = realFolders);
+        }
+
+        @Override
+        protected void copyTogether() throws ObjectStoreException {
+            Map<Exported, ExportedFile> wanted = new LinkedHashMap<>();
+            for (Exported object : objects) {
+                object.fileToWrite().ifPresent(file -> wanted.put(object, file));
+            }
+            if (wanted.isEmpty()) {
+                return;
+            }
+            try (ExportWriter writer = new ExportWriter(destination, wanted.size())) {
+                Map<Exported, Boolean> owned = fetchAndWrite(wanted, writer);
+                writer.publish();
+                wanted.forEach((object, file) -> object.written = Optional.ofNullable(owned.get(object))
+                        .map(hasOwner -> new Written(file.type(), object.bytes(), hasOwner)));
+            } catch (IOException _) {
+                // A file may have its name without being durable, so each is written again alone.
+                wanted.keySet().forEach(object -> object.inDoubt = true);
+            }
+            lookUp();
+        }
+
+        /** Returns, for each object that was written, whether its owner could be set. */
+        private Map<Exported, Boolean> fetchAndWrite(Map<Exported, ExportedFile> wanted, ExportWriter writer)
+                throws ObjectStoreException {
+            int bytes = Math.toIntExact(wanted.keySet().stream().mapToLong(Exported::bytes).sum());
+            try (var _ = Work.waitFor(Wait.QUEUE)) {
+                memory.acquireUninterruptibly(bytes);
+            }
+            try {
+                throttle.check();
+                var contents = bucket.fetch(wanted.keySet().stream().map(object -> object.listed).toList()).iterator();
+                Map<Exported, Boolean> owned = new HashMap<>();
+                wanted.forEach((object, file) -> contents.next().ifPresent(content -> {
+                    try (content) {
+                        owned.put(object, writer.write(file, content, throttle));
+                    } catch (IOException | ObjectStoreException _) {
+                        // The object is tried again alone, which reports the cause.
+                    }
+                }));
+                return owned;
+            } finally {
+                memory.release(bytes);
+            }
+        }
+    }
+
+    private record Written(int type, long size, boolean hasOwner) {}
 
     private final class Exported implements Item {
         private final String name;
         private final ObjectKey key;
+        private final ObjectStat listed;
         private final Destination destination;
+        /** Shared by the members of a batch. */
+        private Map<Path, Boolean> realFolders = Map.of();
+        /** Present if its batch has written it. */
+        private Optional<Written> written = Optional.empty();
+        private boolean inDoubt;
 
-        Exported(String name, ObjectKey key, Destination destination) {
+        Exported(String name, ObjectStat listed, Destination destination) {
             this.name = name;
-            this.key = key;
+            this.key = listed.ref().key();
+            this.listed = listed;
             this.destination = destination;
+        }
+
+        /** The size of a manifest says nothing about its content, so it is a batch of its own. */
+        @Override
+        public long bytes() {
+            return isManifest(listed) ? Long.MAX_VALUE : listed.size();
+        }
+
+        /** Empty if there is nothing to write, or something to report. */
+        Optional<ExportedFile> fileToWrite() throws ObjectStoreException {
+            ExportedFile file = file(listed);
+            try {
+                return examine(listed, file, new Tally()).filter(work -> work != Count.UNCHANGED).map(_ -> file);
+            } catch (IOException _) {
+                return Optional.empty();
+            }
         }
 
         @Override
@@ -177,7 +274,7 @@ public final class FolderExport implements Transfer {
                 tally.report(Kind.UNWRITABLE, name, "it would be inside a folder of the appliance");
                 return Optional.empty();
             }
-            Optional<FileStatus> existing = file.existing();
+            Optional<FileStatus> existing = file.existing(realFolders);
             if (existing.isEmpty()) {
                 return Optional.of(Count.NEW);
             }
@@ -196,7 +293,8 @@ public final class FolderExport implements Transfer {
         }
 
         /** Gives a Swift large object the size of its segments; empty if they cannot be found, which the tally then lists. */
-        private Optional<ObjectStat> joined(Optional<ObjectStat> stored, Tally tally) throws ObjectStoreException {
+        private Optional<ObjectStat> joined(Tally tally) throws ObjectStoreException {
+            Optional<ObjectStat> stored = isManifest(listed) ? bucket.current(key) : Optional.of(listed);
             if (stored.filter(Exported::isManifest).isEmpty()) {
                 return stored;
             }
@@ -222,7 +320,7 @@ public final class FolderExport implements Transfer {
 
         @Override
         public void plan(Tally tally) throws ObjectStoreException {
-            Optional<ObjectStat> object = joined(bucket.current(key), tally);
+            Optional<ObjectStat> object = joined(tally);
             if (object.isPresent()) {
                 try {
                     Optional<Count> work = examine(object.get(), file(object.get()), tally);
@@ -242,19 +340,19 @@ public final class FolderExport implements Transfer {
 
         @Override
         public void copy(Tally tally) throws TransferException, ObjectStoreException {
-            Optional<ObjectStat> object = bucket.current(key);
-            if (object.isEmpty()) {
-                tally.report(Kind.VANISHED, name, "");
+            if (written.isPresent()) {
+                tally.add(Count.TOTAL, listed.size());
+                count(written.get(), tally);
                 return;
             }
-            object = joined(object, tally);
+            Optional<ObjectStat> object = joined(tally);
             if (object.isEmpty()) {
                 return;
             }
             try {
                 ExportedFile file = file(object.get());
                 Optional<Count> work = examine(object.get(), file, tally);
-                if (work.equals(Optional.of(Count.UNCHANGED)) && hasContents(file, object.get())) {
+                if (work.equals(Optional.of(Count.UNCHANGED)) && !inDoubt && hasContents(file, object.get())) {
                     tally.add(Count.UNCHANGED, object.get().size());
                 } else if (work.isPresent()) {
                     write(tally);
@@ -278,15 +376,21 @@ public final class FolderExport implements Transfer {
 
         private void write(Tally tally) throws IOException, ObjectStoreException {
             // A client may have replaced the object since it was examined.
-            try (ObjectContent content = bucket.open(key)) {
+            try (ObjectContent content = bucket.open(key); ExportWriter writer = new ExportWriter(destination, 1)) {
                 ExportedFile file = file(content.stat());
-                if (!file.write(content, throttle)) {
-                    tally.report(Kind.OWNER_NOT_SET, name, "");
-                }
-                tally.add(Count.COPIED, content.stat().size());
-                if (file.type() == FileStatus.LINK) {
-                    tally.report(Kind.SYMBOLIC_LINK, name, "");
-                }
+                boolean owned = writer.write(file, content, throttle);
+                writer.publish();
+                count(new Written(file.type(), content.stat().size(), owned), tally);
+            }
+        }
+
+        private void count(Written file, Tally tally) {
+            if (!file.hasOwner()) {
+                tally.report(Kind.OWNER_NOT_SET, name, "");
+            }
+            tally.add(Count.COPIED, file.size());
+            if (file.type() == FileStatus.LINK) {
+                tally.report(Kind.SYMBOLIC_LINK, name, "");
             }
         }
 
@@ -313,7 +417,7 @@ public final class FolderExport implements Transfer {
 
         @Override
         public void compare(Tally tally) throws ObjectStoreException {
-            Optional<ObjectStat> found = joined(bucket.current(key), tally);
+            Optional<ObjectStat> found = joined(tally);
             if (found.isEmpty()) {
                 return;
             }
@@ -345,14 +449,16 @@ public final class FolderExport implements Transfer {
 
         /** A folder gets its time and mode only now: writing into it changes the one, and the other may forbid writing. */
         private Optional<FileStatus> settled(ExportedFile file, Tally tally) throws IOException {
-            Optional<FileStatus> existing = file.existing();
+            // Attributes are set by path, so that path is checked again.
+            Optional<FileStatus> existing = file
+                    .existing(file.type() == FileStatus.FOLDER ? new HashMap<>() : realFolders);
             if (file.type() != FileStatus.FOLDER || existing.filter(it -> it.type() == FileStatus.FOLDER).isEmpty()) {
                 return existing;
             }
             if (!file.setAttributes(file.path())) {
                 tally.report(Kind.OWNER_NOT_SET, name, "");
             }
-            return file.existing();
+            return file.existing(realFolders);
         }
     }
 }

@@ -17,6 +17,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.BatchReads;
+import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
@@ -25,10 +28,13 @@ import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.line.meter.Wait;
+import io.spillway.line.meter.Work;
 import io.spillway.line.pace.Throttle;
 import io.spillway.policy.fact.Facts;
 import io.spillway.transfer.Excludes;
 import io.spillway.transfer.Finding.Kind;
+import io.spillway.transfer.ItemBatch;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Count;
 import io.spillway.transfer.Transfer;
@@ -47,6 +53,9 @@ public final class FolderImport implements Transfer {
     private static final int ATTEMPTS = 3;
     /** Read and search for group and others. A folder that denies more of these than the root is kept, or an export would open it. */
     private static final int SHARED = 0055;
+    private static final int READ_BY_ALL = 0444;
+    /** A worker reads the files of a batch in turn, so larger batches would leave a share's round trips uncovered. */
+    private static final int BATCH_FILES = 128;
 
     private final TransferRequest request;
     private final Folder folder;
@@ -105,7 +114,7 @@ public final class FolderImport implements Transfer {
         } catch (IOException e) {
             throw new TransferException.Unreachable(unreadable(e));
         }
-        return () -> {
+        Items entries = () -> {
             Optional<Entry> entry = walk.next();
             if (entry.isPresent()) {
                 throttle.check();
@@ -114,6 +123,7 @@ public final class FolderImport implements Transfer {
             requireMounted();
             return Optional.empty();
         };
+        return ItemBatch.group(entries, BATCH_FILES, throttle, Batch::new);
     }
 
     /** A share that went away is no reason to list each of its files as a failure. */
@@ -179,9 +189,55 @@ public final class FolderImport implements Transfer {
                 && !List.of(0, file.uid()).contains(FileStatus.read(Path.of("/proc/self")).uid());
     }
 
+    /** Files that share one page of the bucket, their syncs and one log command. */
+    private final class Batch extends ItemBatch {
+        private final List<File> files = members(File.class);
+
+        Batch(List<Item> members) {
+            super(members, throttle);
+        }
+
+        @Override
+        protected void lookUp() throws ObjectStoreException {
+            Map<ObjectKey, BatchReads.Listed> found = bucket.findAll(files.stream().map(file -> file.key).toList());
+            Set<VersionId> lost = bucket.findLost(found.values().stream().map(BatchReads.Listed::stat).toList());
+            for (File file : files) {
+                BatchReads.Listed listed = found.get(file.key);
+                if (listed != null) {
+                    file.object = Optional.of(listed.stat());
+                    file.lost = lost.contains(listed.stat().version());
+                    file.knownRead = listed.lastRead().orElse(Instant.EPOCH);
+                }
+            }
+        }
+
+        @Override
+        protected void copyTogether() throws ObjectStoreException {
+            try (ObjectImports.Batch batch = writer.beginBatch()) {
+                try {
+                    for (File file : files) {
+                        file.addTo(batch);
+                    }
+                } catch (TransferException.NoSpace | ObjectStoreException.InsufficientStorage _) {
+                    // What has fitted is committed, so that a policy can move it.
+                }
+                try (var _ = Work.waitFor(Wait.DISK)) {
+                    Set<ObjectKey> stored = batch.commit();
+                    files.forEach(file -> file.stored = stored.contains(file.key));
+                }
+            }
+        }
+    }
+
     private final class File implements Item {
         private final Entry.Found entry;
         private final ObjectKey key;
+        /** The current object. It has its tags only after {@link #lookUpAlone}. */
+        private Optional<ObjectStat> object = Optional.empty();
+        private boolean lost;
+        private Instant knownRead = Instant.EPOCH;
+        /** Whether its batch has committed it. */
+        private boolean stored;
 
         File(Entry.Found entry, ObjectKey key) {
             this.entry = entry;
@@ -194,9 +250,25 @@ public final class FolderImport implements Transfer {
         }
 
         @Override
+        public long bytes() {
+            return entry.status().length();
+        }
+
+        private void lookUpAlone() throws ObjectStoreException {
+            object = bucket.current(key);
+            lost = object.isPresent() && bucket.isLost(object.get());
+        }
+
+        private boolean isUpToDate(FileStatus file) {
+            return object.isPresent() && difference(object.get(), file).isEmpty();
+        }
+
+        @Override
         public void plan(Tally tally) throws ObjectStoreException {
             FileStatus file = entry.status();
-            if (file.type() == FileStatus.FILE && !Files.isReadable(entry.path())) {
+            // The question costs a round trip. If an ACL denies what the mode allows, the copy reports it.
+            if (file.type() == FileStatus.FILE && (file.mode() & READ_BY_ALL) != READ_BY_ALL
+                    && !Files.isReadable(entry.path())) {
                 tally.report(Kind.UNREADABLE, name(), "Permission denied");
                 return;
             }
@@ -205,25 +277,71 @@ public final class FolderImport implements Transfer {
                 sawReads = true;
             }
             describe(tally);
-            Optional<ObjectStat> object = bucket.current(key);
-            if (object.isPresent() && difference(object.get(), file).isEmpty()) {
+            if (isUpToDate(file)) {
                 tally.add(Count.UNCHANGED, file.length());
             } else if (object.isPresent() && isKept(object.get(), file)) {
                 reportKept(tally, object.get());
             } else {
                 tally.add(object.isPresent() ? Count.CHANGED : Count.NEW, file.length());
                 forecast.locks().planNew(ObjectLock.NONE, lastModified(file));
-                forecast.count(facts(file).withTags(tags(object).pairs()), tally);
-                if (object.isPresent() && forecast.matters()) {
-                    bucket.displaced(object.get(), lastModified(file), forecast.clock().instant())
-                            .filter(forecast::expires).ifPresent(facts -> forecast.count(facts, tally));
+                if (forecast.matters()) {
+                    previewRules(file, tally);
                 }
             }
         }
 
+        private void previewRules(FileStatus file, Tally tally) throws ObjectStoreException {
+            if (object.isPresent()) {
+                lookUpAlone();
+            }
+            forecast.count(facts(file).withTags(tags(object).pairs()), tally);
+            if (object.isPresent()) {
+                bucket.displaced(object.get(), lastModified(file), forecast.clock().instant())
+                        .filter(forecast::expires).ifPresent(facts -> forecast.count(facts, tally));
+            }
+        }
+
+        void addTo(ObjectImports.Batch batch) throws TransferException.NoSpace, ObjectStoreException {
+            FileStatus file = entry.status();
+            if (isUpToDate(file) || !mayWrite(file)) {
+                return;
+            }
+            try (BucketWriter.Write write = writer.begin(file.length());
+                    SourceFile source = SourceFile.open(entry.path(), file)) {
+                write.add(batch, putRequest(file, source), history(file), source);
+            } catch (IOException | ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey
+                    | ObjectStoreException.RetentionTooLong _) {
+                // The file is tried again alone, which reports the cause.
+            }
+        }
+
+        /** Reads the object that the file would replace, with its tags. False if that object has to be kept. */
+        private boolean mayWrite(FileStatus file) throws ObjectStoreException {
+            if (object.isPresent()) {
+                lookUpAlone();
+            }
+            return object.isEmpty() || !isKept(object.get(), file);
+        }
+
+        private PutRequest putRequest(FileStatus file, SourceFile source) {
+            WriteCondition unchanged = object.<WriteCondition>map(stat -> new WriteCondition.IfMatch(stat.etag()))
+                    .orElse(WriteCondition.IF_ABSENT);
+            return new PutRequest(writer.name(), key, attributes(file, source), tags(object), Set.of(),
+                    Optional.empty(), unchanged, forecast.locks().of(ObjectLock.NONE, lastModified(file)));
+        }
+
+        private SourceHistory history(FileStatus file) {
+            return SourceHistory.of(file.modified()).readAt(lastRead(file));
+        }
+
         @Override
         public void copy(Tally tally) throws TransferException, ObjectStoreException {
-            tally.add(Count.TOTAL, entry.status().length());
+            tally.add(Count.TOTAL, bytes());
+            if (stored) {
+                tally.add(Count.COPIED, bytes());
+                describe(tally);
+                return;
+            }
             for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
                 try {
                     FileStatus file = attempt == 0 ? entry.status() : FileStatus.of(entry.path());
@@ -236,6 +354,7 @@ public final class FolderImport implements Transfer {
                         | ObjectStoreException.NoSuchKey _) {
                     // The file or the object has changed since it was looked at.
                     throttle.check();
+                    lookUpAlone();
                 } catch (ObjectStoreException.RetentionTooLong e) {
                     tally.report(Kind.UNWRITABLE, name(), String.valueOf(e.getMessage()));
                     return;
@@ -250,27 +369,20 @@ public final class FolderImport implements Transfer {
         }
 
         private void copy(FileStatus file, Tally tally) throws IOException, TransferException, ObjectStoreException {
-            Optional<ObjectStat> object = bucket.current(key);
-            if (object.isPresent() && difference(object.get(), file).isEmpty() && hasContents(object.get(), file)) {
-                Optional<Instant> read = lastRead(file);
+            if (isUpToDate(file) && hasContents(object.get(), file)) {
+                Optional<Instant> read = lastRead(file).filter(knownRead.plus(ObjectImports.READ_STEP)::isBefore);
                 if (read.isPresent() && !isOwnRead(file, object.get())) {
                     writer.noteRead(object.get(), read.get());
                 }
                 tally.add(writer.wrote(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
-            } else if (object.isPresent() && isKept(object.get(), file)) {
-                reportKept(tally, object.get());
-                return;
-            } else {
-                WriteCondition unchanged = object.<WriteCondition>map(stat -> new WriteCondition.IfMatch(stat.etag()))
-                        .orElse(WriteCondition.IF_ABSENT);
+            } else if (mayWrite(file)) {
                 try (BucketWriter.Write write = writer.begin(file.length());
                         SourceFile source = SourceFile.open(entry.path(), file)) {
-                    PutRequest put = new PutRequest(writer.name(), key, attributes(file, source), tags(object),
-                            Set.of(), Optional.empty(), unchanged,
-                            forecast.locks().of(ObjectLock.NONE, lastModified(file)));
-                    tally.add(Count.COPIED,
-                            write.put(put, SourceHistory.of(file.modified()).readAt(lastRead(file)), source).size());
+                    tally.add(Count.COPIED, write.put(putRequest(file, source), history(file), source).size());
                 }
+            } else {
+                reportKept(tally, object.orElseThrow());
+                return;
             }
             describe(tally);
         }
@@ -278,7 +390,6 @@ public final class FolderImport implements Transfer {
         @Override
         public void compare(Tally tally) throws TransferException, ObjectStoreException {
             FileStatus file = entry.status();
-            Optional<ObjectStat> object = bucket.current(key);
             tally.add(Count.TOTAL, file.length());
             if (object.isEmpty()) {
                 boolean expired = forecast.surelyExpires(facts(file));
@@ -305,14 +416,17 @@ public final class FolderImport implements Transfer {
         }
 
         /** An object that another tool uploaded differs in its age, even if all else is the same. */
-        private Optional<String> difference(ObjectStat object, FileStatus file) throws ObjectStoreException {
-            if (bucket.isLost(object)) {
+        private Optional<String> difference(ObjectStat object, FileStatus file) {
+            if (lost) {
                 return Optional.of("its bytes are lost; run the import again");
             }
             if (file.type() != FileStatus.LINK && object.size() != file.length()) {
                 return Optional.of("size");
             }
-            return metadata(object).difference(file).or(() -> object.modified().isAfter(lastModified(file))
+            Optional<String> attribute = FileMetadata.isWrittenOf(object.attributes().metadata(), file)
+                    ? Optional.empty()
+                    : metadata(object).difference(file);
+            return attribute.or(() -> object.modified().isAfter(lastModified(file))
                     ? Optional.of("last-modified time")
                     : Optional.empty());
         }

@@ -13,6 +13,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.transfer.Excludes;
@@ -21,15 +27,28 @@ import io.spillway.transfer.Finding.Kind;
 /**
  * Walks a tree depth first, each folder in the order of its names, so that one name is enough to resume. Follows no symbolic link.
  * A huge folder is read several times, for one batch of names each, which keeps memory flat.
+ *
+ * <p>Each call to a share takes a round trip. So whenever the next entry is unknown, the walk examines all unknown
+ * entries of a window in parallel. The contents of the folders among them join the window for the next round.
  */
 final class FolderWalk {
     /** About 10 MB while a batch is selected. */
     static final int BATCH = 100_000;
+    private static final int WINDOW = 2048;
+    /** The names that one round may read from folders ahead; about 2 MB for each level of the tree. */
+    private static final int NAMES_AHEAD = 20_000;
+    private static final int THREADS = 32;
+    /** Platform threads, because a hung share blocks them. Each walk uses at most {@link #THREADS}. */
+    private static final Executor POOL = Executors
+            .newCachedThreadPool(Thread.ofPlatform().daemon().name("walk-", 0).factory());
 
     private final Excludes excludes;
     private final Set<Path> own;
     private final int batch;
-    private final Deque<Level> levels = new ArrayDeque<>();
+    /** What is still to come, in the order of the walk. */
+    private final Deque<Step> steps = new ArrayDeque<>();
+
+    private sealed interface Step permits Visit, Level {}
 
     /** The name of an entry is relative to the root, and ends in a slash for a folder. */
     sealed interface Entry {
@@ -51,61 +70,150 @@ final class FolderWalk {
         this.excludes = excludes;
         this.own = own;
         this.batch = batch;
-        levels.push(new Level(root, "", after));
+        steps.push(new Level(root, "", after, () -> true));
     }
 
     Optional<Entry> next() {
-        while (!levels.isEmpty()) {
-            Level level = levels.element();
-            try {
-                Optional<String> name = level.next();
-                if (name.isEmpty()) {
-                    levels.pop();
-                    continue;
+        while (!steps.isEmpty()) {
+            switch (steps.element()) {
+                case Visit visit when visit.examined -> {
+                    steps.pop();
+                    if (visit.entry.isPresent()) {
+                        return visit.entry;
+                    }
                 }
-                Optional<Entry> entry = visit(level, name.get());
-                if (entry.isPresent()) {
-                    return entry;
+                case Visit visit when visit.postponed -> {
+                    steps.pop();
+                    visit.examineInTurn();
+                    putBack(visit);
                 }
-            } catch (IOException e) {
-                levels.pop();
-                return Optional.of(failure(level.prefix + level.last, new IOException(
-                        "the folder could not be read past this name: " + Posix.reason(e), e)));
+                case Level level when !level.names.hasNext() && level.more -> {
+                    try {
+                        level.names = level.read(() -> true);
+                    } catch (IOException e) {
+                        steps.pop();
+                        return Optional.of(failure(level.prefix + level.last, new IOException(
+                                "the folder could not be read past this name: " + Posix.reason(e), e)));
+                    }
+                }
+                case Step _ -> examineWindow();
             }
         }
         return Optional.empty();
     }
 
-    private Optional<Entry> visit(Level level, String segment) {
-        String name = level.prefix + segment;
-        boolean seen = segment.equals(level.resumeAt);
-        if (excludes.matches(name) || seen && !level.resumeInside) {
-            return Optional.empty();
+    private void examineWindow() {
+        List<Visit> window = takeWindow();
+        List<Visit> unknown = window.stream().filter(visit -> !visit.examined && !visit.postponed).toList();
+        AtomicInteger next = new AtomicInteger();
+        AtomicInteger namesLeft = new AtomicInteger(Math.min(NAMES_AHEAD, batch));
+        Runnable worker = () -> {
+            while (namesLeft.get() > 0) {
+                int index = next.getAndIncrement();
+                if (index >= unknown.size()) {
+                    return;
+                }
+                unknown.get(index).examineAhead(() -> namesLeft.decrementAndGet() >= 0);
+            }
+        };
+        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(worker, POOL))
+                .limit(Math.min(THREADS, unknown.size())).toArray(CompletableFuture<?>[]::new)).join();
+        window.reversed().forEach(this::putBack);
+    }
+
+    /** Removes the next entries from the steps, as far as their names are known. */
+    private List<Visit> takeWindow() {
+        List<Visit> window = new ArrayList<>();
+        while (window.size() < WINDOW && !steps.isEmpty()) {
+            if (!(steps.element() instanceof Level level)) {
+                window.add((Visit) steps.pop());
+            } else if (level.names.hasNext()) {
+                level.last = level.names.next();
+                Visit visit = new Visit(level, level.last);
+                if (!excludes.matches(visit.name) && (!visit.seen || level.resumeInside)) {
+                    window.add(visit);
+                }
+            } else if (level.more) {
+                break;
+            } else {
+                steps.pop();
+            }
         }
-        Path path = FileNames.resolve(level.folder, segment);
-        try {
+        return window;
+    }
+
+    private void putBack(Visit visit) {
+        visit.contents.ifPresent(steps::push);
+        visit.contents = Optional.empty();
+        steps.push(visit);
+    }
+
+    /** One name of a folder. */
+    private final class Visit implements Step {
+        private final Path folder;
+        private final String segment;
+        private final String name;
+        /** Whether the walk that this one resumes has returned the entry. */
+        private final boolean seen;
+        private final String resumeBelow;
+        private boolean examined;
+        private boolean postponed;
+        private Optional<Entry> entry = Optional.empty();
+        private Optional<Level> contents = Optional.empty();
+
+        Visit(Level level, String segment) {
+            this.folder = level.folder;
+            this.segment = segment;
+            name = level.prefix + segment;
+            seen = segment.equals(level.resumeAt);
+            resumeBelow = seen ? level.resumeBelow : "";
+        }
+
+        /**
+         * A failure is not kept. The caller tells a deleted file from an unmounted share when it gets the entry, and by
+         * then the share could be back.
+         */
+        void examineAhead(BooleanSupplier mayReadName) {
+            try {
+                examine(mayReadName);
+            } catch (IOException _) {
+                postponed = true;
+            }
+        }
+
+        void examineInTurn() {
+            try {
+                examine(() -> true);
+            } catch (IOException e) {
+                entry = seen && resumeBelow.isEmpty() ? Optional.empty() : Optional.of(failure(name, e));
+                examined = true;
+            }
+        }
+
+        private void examine(BooleanSupplier mayReadName) throws IOException {
+            Path path = FileNames.resolve(folder, segment);
             FileStatus status = FileStatus.of(path);
-            Entry entry = switch (status.type()) {
-                case FileStatus.FOLDER -> enter(path, name + "/", status, seen ? level.resumeBelow : "");
+            Entry found = switch (status.type()) {
+                case FileStatus.FOLDER -> enter(path, status, mayReadName);
                 case FileStatus.FILE, FileStatus.LINK -> new Entry.Found(name, path, status, false);
                 default -> new Entry.LeftOut(name, Kind.SPECIAL_FILE, "");
             };
-            return seen ? Optional.empty() : Optional.of(entry);
-        } catch (IOException e) {
-            return seen && level.resumeBelow.isEmpty() ? Optional.empty() : Optional.of(failure(name, e));
+            entry = seen ? Optional.empty() : Optional.of(found);
+            examined = true;
         }
-    }
 
-    private Entry enter(Path path, String name, FileStatus status, String after) throws IOException {
-        if (own.contains(path)) {
-            return new Entry.LeftOut(name, Kind.OWN_FOLDER, "");
+        private Entry enter(Path path, FileStatus status, BooleanSupplier mayReadName) throws IOException {
+            String prefix = name + "/";
+            if (own.contains(path)) {
+                return new Entry.LeftOut(prefix, Kind.OWN_FOLDER, "");
+            }
+            if (prefix.length() > ObjectKey.MAX_BYTES) {
+                return new Entry.LeftOut(prefix, Kind.BAD_NAME, "a key has at most " + ObjectKey.MAX_BYTES + " bytes");
+            }
+            Level level = new Level(path, prefix, resumeBelow, mayReadName);
+            contents = Optional.of(level);
+            return new Entry.Found(prefix, path, status, level.empty);
         }
-        if (name.length() > ObjectKey.MAX_BYTES) {
-            return new Entry.LeftOut(name, Kind.BAD_NAME, "a key has at most " + ObjectKey.MAX_BYTES + " bytes");
-        }
-        Level level = new Level(path, name, after);
-        levels.push(level);
-        return new Entry.Found(name, path, status, level.empty);
     }
 
     private static Entry failure(String name, IOException e) {
@@ -115,7 +223,7 @@ final class FolderWalk {
     }
 
     /** One open folder. No file descriptor is held between batches. */
-    private final class Level {
+    private final class Level implements Step {
         private final Path folder;
         private final String prefix;
         private final String resumeAt;
@@ -126,33 +234,25 @@ final class FolderWalk {
         private boolean more;
         private boolean empty = true;
 
-        Level(Path folder, String prefix, String after) throws IOException {
+        Level(Path folder, String prefix, String after, BooleanSupplier mayReadName) throws IOException {
             this.folder = folder;
             this.prefix = prefix;
             int slash = after.indexOf('/');
             resumeInside = slash >= 0;
             resumeAt = resumeInside ? after.substring(0, slash) : after;
             resumeBelow = resumeInside ? after.substring(slash + 1) : "";
-            names = read();
-        }
-
-        Optional<String> next() throws IOException {
-            if (!names.hasNext() && more) {
-                names = read();
-            }
-            if (!names.hasNext()) {
-                return Optional.empty();
-            }
-            last = names.next();
-            return Optional.of(last);
+            names = read(mayReadName);
         }
 
         /** The smallest names that are still to come. */
-        private Iterator<String> read() throws IOException {
+        private Iterator<String> read(BooleanSupplier mayReadName) throws IOException {
             List<String> smallest = new ArrayList<>();
             String ceiling = "";
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
                 for (Path entry : entries) {
+                    if (!mayReadName.getAsBoolean()) {
+                        throw new IOException("the folder is too large to be read ahead");
+                    }
                     empty = false;
                     String name = FileNames.name(entry);
                     if (name.compareTo(last) > 0 && name.compareTo(resumeAt) >= 0

@@ -52,6 +52,7 @@ final class Posix {
             FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
     private static final MethodHandle LLISTXATTR = function("llistxattr",
             FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
+    private static final MethodHandle SYNCFS = function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle STRERROR = function("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
 
     private Posix() {}
@@ -97,6 +98,13 @@ final class Posix {
     static void close(int descriptor, Path file) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             call(arena, file, state -> Math.max(0, (int) CLOSE.invokeExact(state, descriptor)));
+        }
+    }
+
+    /** Writes out the file system of an open file. From Linux 5.8, any write error since it was opened is thrown. */
+    static void syncFileSystem(int descriptor, Path file) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            call(arena, file, state -> (int) SYNCFS.invokeExact(state, descriptor));
         }
     }
 

@@ -55,6 +55,8 @@ final class TransferRun {
     private final Throttle throttle;
     /** Findings that no checkpoint counts yet. */
     private final List<Finding> unsaved = new ArrayList<>();
+    private final EarlyRuns earlyRuns;
+    private final long attemptBegun;
     private Progress progress;
 
     TransferRun(JobRun<TransferJob> run, JobStore store, Transfers transfers, Ticker ticker,
@@ -68,6 +70,8 @@ final class TransferRun {
         this.copied = copied;
         this.progress = job.progress();
         this.excludes = new Excludes(job.request().excludes());
+        this.earlyRuns = new EarlyRuns(progress.of(Phase.PLAN), this::runEarly);
+        this.attemptBegun = ticker.nanos();
     }
 
     /** @param idle told when the attempt has stopped copying, and only waits */
@@ -105,6 +109,7 @@ final class TransferRun {
             transfer.prepare();
             meter(job).expect(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED).bytes());
             pass(transfer, this::copy);
+            earlyRuns.finish();
             meter(job).expect(0);
             progress = progress.begin(Phase.COMPARE);
             checkpoint();
@@ -115,6 +120,17 @@ final class TransferRun {
         run.checkpoint(now -> now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0)).in(JobState.DONE));
         LOG.info("transfer {} from {} to {} is {}", job.id(), job.request().source(), job.request().destination(),
                 run.job().state().label());
+    }
+
+    private void runEarly(String policy) {
+        try {
+            transfers.tiering().governing(job.request().account(), job.request().bucket()).stream()
+                    .filter(version -> version.policy().name().equals(policy) && EarlyRuns.suits(version.policy()))
+                    .filter(transfers.tiering()::isScheduled).forEach(transfers.tiering()::run);
+        } catch (ObjectStoreException e) {
+            LOG.warn("transfer {} leaves its objects to the next run of policy {}: {}", job.id(), policy,
+                    e.getMessage());
+        }
     }
 
     /** The time counts for the source or the folder, except where the bucket is read or written. */
@@ -190,6 +206,7 @@ final class TransferRun {
             if (progress.phase() == Phase.COPY) {
                 counted += result.tally().get(Tally.Count.COPIED).bytes();
                 copied.accept(result.tally().get(Tally.Count.COPIED));
+                earlyRuns.add(result.tally().get(Tally.Count.COPIED), Duration.ofNanos(ticker.nanos() - attemptBegun));
             }
         }
 

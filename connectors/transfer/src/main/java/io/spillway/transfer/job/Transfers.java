@@ -6,6 +6,7 @@ import java.util.Map;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -35,13 +36,13 @@ import io.spillway.transfer.s3.S3Source;
  * @param destinations the folders that exports may write to
  * @param threads how many files one job handles at a time, and how many objects it writes at a time
  */
-public record Transfers(ObjectStore store, ObjectImports imports, Tiering tiering, AllowedFolders sources,
-        AllowedFolders destinations,
+public record Transfers(ObjectStore store, ObjectImports imports, BatchReads reads, Tiering tiering,
+        AllowedFolders sources, AllowedFolders destinations,
         int threads, InstantSource clock, FormatLevels levels) {
     Transfer open(TransferJob job, Map<String, String> credentials, FreeSpace space, Throttle throttle)
             throws TransferException, ObjectStoreException {
         TransferRequest request = job.request();
-        Bucket bucket = new Bucket(store, request, tiering.losses());
+        Bucket bucket = new Bucket(store, reads, request, tiering.losses());
         BucketWriter writer = new BucketWriter(store, imports, request, job.id(), job.begun(), space, throttle,
                 threads);
         Forecast forecast = new Forecast(tiering.governing(request.account(), request.bucket()), clock,

@@ -157,7 +157,11 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
         SourceVersion version = versions().get(index);
         boolean archived = copied && ObjectStat.isArchive(version.storageClass());
         boolean judged = copied && forecast.matters();
-        if (!archived && !judged && !forecast.locks().hasDefault() && !omissions.inspectsNext()) {
+        if (!archived && (!judged || forecast.needsOnlyListing()) && !forecast.locks().hasDefault()
+                && !omissions.inspectsNext()) {
+            if (judged) {
+                forecast.count(listedFacts(index, Map.of()), tally);
+            }
             return;
         }
         SourceHeaders headers = source.head(version);
@@ -186,17 +190,21 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
     private Facts facts(int index, SourceLine.Request<SourceHeaders> head) throws TransferException, ObjectFailure {
         throttle.check();
         SourceVersion version = versions().get(index);
-        Facts.Place place = new Facts.Place(versions().size() - index,
-                index + 1 < versions().size() ? versions().get(index + 1).modified() : null, version.marker());
         if (version.marker()) {
-            return bucket.facts(key, Map.of()).withSize(0).withCreated(version.modified()).withPlace(place);
+            return listedFacts(index, Map.of());
         }
         SourceHeaders headers = head.send();
-        return bucket.facts(key, headers.attributes().metadata()).withSize(version.size())
-                .withCreated(version.modified()).withTags(source.tags(version).orElse(Tags.NONE).pairs())
+        Facts facts = listedFacts(index, headers.attributes().metadata())
                 .withLastRead(lastRead(version, headers).orElse(version.modified()))
-                .withLockedUntil(forecast.locks().expected(headers.lock(), version.modified()).until())
-                .withPlace(place);
+                .withLockedUntil(forecast.locks().expected(headers.lock(), version.modified()).until());
+        return forecast.needsOnlyListing() ? facts : facts.withTags(source.tags(version, headers).pairs());
+    }
+
+    private Facts listedFacts(int index, Map<String, String> metadata) {
+        SourceVersion version = versions().get(index);
+        return bucket.facts(key, metadata).withSize(version.size()).withCreated(version.modified())
+                .withPlace(new Facts.Place(versions().size() - index,
+                        index + 1 < versions().size() ? versions().get(index + 1).modified() : null, version.marker()));
     }
 
     @Override
@@ -245,11 +253,13 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
         List<Long> parts = source.partSizes(version);
         SourceHistory history = new SourceHistory(version.modified(), Optional.of(version.storedEtag()), parts);
         try (BucketWriter.Write write = writer.begin(version.size())) {
-            // Always asked for: a GET has no count of tags on some services, nor if the key may not read them.
-            SourceLine.Request<Tags> tags = source.line().overlap(() -> source.tags(version).orElse(Tags.NONE));
+            Optional<SourceLine.Request<Tags>> asked = source.countsTags()
+                    ? Optional.empty()
+                    : Optional.of(source.line().overlap(() -> source.tags(version).orElse(Tags.NONE)));
             try (SourceBody body = new SourceBody(source, version, parts, request.options())) {
                 SourceHeaders headers = body.headers();
-                PutRequest put = new PutRequest(writer.name(), key, headers.attributes(), tags.send(),
+                Tags tags = asked.isPresent() ? asked.get().send() : source.tags(version, headers);
+                PutRequest put = new PutRequest(writer.name(), key, headers.attributes(), tags,
                         body.algorithms(), Optional.empty(), condition,
                         forecast.locks().of(headers.lock(), version.modified()));
                 ObjectStat written = write.put(put, history.readAt(lastRead(version, headers)), body);

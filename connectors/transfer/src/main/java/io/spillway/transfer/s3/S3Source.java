@@ -223,6 +223,19 @@ public final class S3Source implements AutoCloseable {
                 () -> (refusesTags ? Optional.<Tags>empty() : direct.tags(version)).or(() -> readTags(version))));
     }
 
+    /** The tags that the key may read. It asks only if the answer to a GET or HEAD leaves them open. */
+    Tags tags(SourceVersion version, SourceHeaders headers) throws TransferException, ObjectFailure {
+        return countsTags() && headers.showsNoTags() ? Tags.NONE : tags(version).orElse(Tags.NONE);
+    }
+
+    /**
+     * Whether an answer without a count of tags proves that there are none. AWS also omits the count for each object
+     * whose tags the key may not read, and many services never send it.
+     */
+    boolean countsTags() {
+        return server().equals("MinIO") && !refusesTags;
+    }
+
     private Optional<Tags> readTags(SourceVersion version) {
         Map<String, String> tags = new TreeMap<>();
         try {

@@ -52,6 +52,18 @@ class FolderWalkTest {
                 "c/a/", "c/a/old/", "c/a/old/x");
     }
 
+    @Test
+    void aFolderThatWasAwayWhileTheWalkLookedAheadIsNotSkipped() throws IOException {
+        create("a", "b/1");
+        FolderWalk walk = new FolderWalk(root, "", new Excludes(List.of()), Set.of(), FolderWalk.BATCH);
+        Files.move(root.resolve("b"), root.resolve("away"));
+        assertThat(walk.next().orElseThrow().name()).isEqualTo("a");
+
+        Files.move(root.resolve("away"), root.resolve("b"));
+
+        assertThat(rest(walk)).containsExactly("b/", "b/1");
+    }
+
     private void create(String... names) throws IOException {
         for (String name : names) {
             Files.createDirectories(root.resolve(name).getParent());
@@ -74,8 +86,14 @@ class FolderWalkTest {
         }
     }
 
+    /** Batches of two names leave no room for reading folders ahead, so both ways are compared. */
     private List<String> walk(String after, List<String> excludes) throws IOException {
-        FolderWalk walk = new FolderWalk(root, after, new Excludes(excludes), Set.of(), 2);
+        List<String> names = rest(new FolderWalk(root, after, new Excludes(excludes), Set.of(), 2));
+        assertThat(rest(new FolderWalk(root, after, new Excludes(excludes), Set.of(), FolderWalk.BATCH))).isEqualTo(names);
+        return names;
+    }
+
+    private static List<String> rest(FolderWalk walk) {
         List<String> names = new ArrayList<>();
         for (Optional<FolderWalk.Entry> entry = walk.next(); entry.isPresent(); entry = walk.next()) {
             names.add(entry.get().name());

@@ -243,6 +243,7 @@ final class BodyWriter {
         rest.addAll(expected.keySet());
         rest.removeAll(known.keySet());
         if (!rest.isEmpty()) {
+            write.awaitSealed();
             compare(expected, readBack(write, order, rest));
         }
     }

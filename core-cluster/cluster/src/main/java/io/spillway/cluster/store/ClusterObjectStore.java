@@ -45,18 +45,20 @@ import io.spillway.policy.lifecycle.Deadlines.Deadline;
 /** The store's port on one node. It changes and deletes stored versions, and passes writes of new ones on. */
 public final class ClusterObjectStore extends ClusterReads implements ObjectStore {
     private final VersionWrites writes;
+    private final VersionImports imports;
     private final Uploads uploads;
     private final ClusterFileOperations files;
 
     public ClusterObjectStore(LocalNode node, Authoriser authoriser, ReadNotes readNotes, ObjectEncryption encryption) {
         super(node, authoriser, readNotes, encryption);
         writes = new VersionWrites(node, access, this, encryption);
+        imports = new VersionImports(node, access, encryption);
         files = new ClusterFileOperations(node, access, this, this::filters);
         uploads = new Uploads(node, access, this, encryption, this::filters);
     }
 
     public ObjectImports imports() {
-        return writes;
+        return imports;
     }
 
     @Override

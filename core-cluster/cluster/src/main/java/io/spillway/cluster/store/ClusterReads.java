@@ -12,6 +12,7 @@ import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.Authoriser.Action;
+import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectFilters;
 import io.spillway.cluster.api.object.ObjectReader;
@@ -82,6 +83,10 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         Optional<ObjectFilters.ReadFilter> filter = filters.onRead(context, opened.container().account(),
                 content.stat());
         return filter.isPresent() ? filter.get().apply(content) : content;
+    }
+
+    public BatchReads batchReads() {
+        return new ClusterBatchReads(node, access, encryption);
     }
 
     public ObjectReader storedBytes() {

@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 import io.spillway.cluster.api.location.InlineBytes;
 import io.spillway.cluster.api.location.Location;
@@ -77,7 +76,7 @@ final class MetachunkSequence implements AutoCloseable {
             awaitSealed();
             write.stage();
             current = null;
-            sealing = seal(metachunk, nextPlace(metachunk));
+            sealing = SealBatch.start(node, metachunk, nextPlace(metachunk));
         }
     }
 
@@ -100,20 +99,14 @@ final class MetachunkSequence implements AutoCloseable {
         offset += kept.length;
     }
 
-    private CompletableFuture<Metachunk> seal(MetachunkWriter metachunk, MetachunkWriter.Place place) {
-        return CompletableFuture.supplyAsync(() -> sealUnchecked(metachunk, place), node.threads());
-    }
-
-    /** Seals what is left; the write then holds all metachunks. */
+    /** Hands the last metachunk to the write, which seals it. */
     void finish() throws ObjectStoreException {
         awaitSealed();
         MetachunkWriter last = current;
         if (last != null) {
             MetachunkWriter.Place place = nextPlace(last);
             current = null;
-            try (last) {
-                write.add(last.seal(place));
-            }
+            write.sealLast(last, place);
         }
     }
 
@@ -127,28 +120,13 @@ final class MetachunkSequence implements AutoCloseable {
         return place;
     }
 
-    private static Metachunk sealUnchecked(MetachunkWriter metachunk, MetachunkWriter.Place place) {
-        try (metachunk) {
-            return metachunk.seal(place);
-        } catch (ObjectStoreException e) {
-            throw new CompletionException(e);
-        }
-    }
-
     private void awaitSealed() throws ObjectStoreException {
         CompletableFuture<Metachunk> awaited = sealing;
         if (awaited == null) {
             return;
         }
         sealing = null;
-        try {
-            write.add(awaited.join());
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof ObjectStoreException cause) {
-                throw cause;
-            }
-            throw e;
-        }
+        write.add(SealBatch.await(awaited));
     }
 
     /** What is being sealed still joins the write, so that it goes with it. */

@@ -2,6 +2,7 @@ package io.spillway.cluster.store;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
@@ -16,6 +17,7 @@ import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.WriteId;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,8 @@ final class PendingWrite implements AutoCloseable {
     private final ObjectKey key;
     private final List<Metachunk> unstaged = new ArrayList<>();
     private final List<Metachunk> all = new ArrayList<>();
+    private @Nullable SealBatch batch;
+    private @Nullable CompletableFuture<Metachunk> sealing;
     private boolean begun;
     private boolean settled;
 
@@ -62,6 +66,34 @@ final class PendingWrite implements AutoCloseable {
     void add(Metachunk metachunk) {
         unstaged.add(metachunk);
         all.add(metachunk);
+    }
+
+    /** Lets the last metachunk be sealed in the background, until {@link #awaitSealed}. */
+    void sealWith(SealBatch others) {
+        batch = others;
+    }
+
+    /** Seals and adds the last metachunk, and closes its writer. */
+    void sealLast(MetachunkWriter writer, MetachunkWriter.Place place) throws ObjectStoreException {
+        if (batch != null) {
+            sealing = batch.seal(writer, place);
+            return;
+        }
+        try (writer) {
+            add(writer.seal(place));
+        }
+    }
+
+    void awaitSealed() throws ObjectStoreException {
+        CompletableFuture<Metachunk> last = sealing;
+        if (last != null) {
+            sealing = null;
+            add(SealBatch.await(last));
+        }
+    }
+
+    boolean isStaged() {
+        return begun;
     }
 
     /** All that was added, staged or not. */
@@ -101,14 +133,23 @@ final class PendingWrite implements AutoCloseable {
      * it is proposed: whatever is thrown meanwhile, an entry that was written may be applied.
      */
     Outcome.Applied commit(Origin.Way way, ContainerCommand command, Subject subject) throws ObjectStoreException {
-        settled = true;
+        beginCommit();
         Outcome outcome = node.proposals().propose(context, way, command);
-        settled = !isRefusedForGood(outcome);
+        endCommit(outcome);
         return Proposals.applied(outcome, subject);
     }
 
+    /** Keeps the chunk files from now on, because a command that names them may be applied. */
+    void beginCommit() {
+        settled = true;
+    }
+
+    void endCommit(Outcome outcome) {
+        settled = !isRefusedForGood(outcome);
+    }
+
     /** A damaged file has decided nothing: once it is whole again, a replay of the log may apply the commit. */
-    private static boolean isRefusedForGood(Outcome outcome) {
+    static boolean isRefusedForGood(Outcome outcome) {
         return outcome instanceof Outcome.Refused(Refusal refusal) && !(refusal instanceof Refusal.Damaged)
                 && !(refusal instanceof Refusal.WriteCommitted);
     }
@@ -119,6 +160,11 @@ final class PendingWrite implements AutoCloseable {
             return;
         }
         settled = true;
+        try {
+            awaitSealed();
+        } catch (ObjectStoreException _) {
+            // A failed seal has removed its own files.
+        }
         if (begun && !abandon()) {
             LOG.warn("Whether write {} of {} is given up is not known; its chunks stay until the sweep", id,
                     container.name());

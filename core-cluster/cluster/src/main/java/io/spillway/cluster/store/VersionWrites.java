@@ -1,8 +1,6 @@
 package io.spillway.cluster.store;
 
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -13,14 +11,11 @@ import io.spillway.cluster.access.StoredAccess;
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.encryption.Envelope;
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectFilters;
-import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectSource;
@@ -32,7 +27,6 @@ import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.StoredPartChecksums;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.ContainerCommand;
@@ -45,13 +39,12 @@ import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.placement.StoragePolicies;
 
-/** PUTs, imports and copies. Each streams its body to chunk files or keeps it for the directory, then commits it by one command. */
-final class VersionWrites implements ObjectImports {
+/** PUTs and copies. Each streams its body to chunk files or keeps it for the directory, then commits it by one command. */
+final class VersionWrites {
     private final LocalNode node;
     private final Directory directory;
     private final AccessCheck access;
@@ -99,73 +92,6 @@ final class VersionWrites implements ObjectImports {
             return commit(write, way, version, head, JoinedETags.translate(reads, context,
                     ObjectRef.current(container.name(), request.key()), request.condition()), commit -> commit);
         }
-    }
-
-    @Override
-    public ObjectStat importObject(RequestContext context, PutRequest request, SourceHistory history,
-            ObjectSource source) throws ObjectStoreException, IOException {
-        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
-        StoragePolicies.Chosen policy = node.choosePolicy(container, request.storagePolicy());
-        if (!request.lock().equals(ObjectLock.NONE) && directory.locking(container.ref()).isEmpty()) {
-            throw new ObjectStoreException.NotLocking();
-        }
-        node.requireAllowed(request.lock().retention());
-        VersionId version = node.newVersion();
-        try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
-            var order = new BodyWriter.Order(policy, 0, request.checksums(), SourceHistory.MAX_BYTES,
-                    Provenance.of(version), encryption.newKey(container, context.encryption()));
-            BodyWriter.Body body = bodies.write(context, source, order, write);
-            long inParts = history.partSizes().stream().mapToLong(Long::longValue).sum();
-            if (!history.partSizes().isEmpty() && inParts != body.length()) {
-                throw new ObjectStoreException.WrongLength(inParts, body.length());
-            }
-            ObjectHead head = new ObjectHead(request.key(), body.length(), history.etag().orElse(body.etag()),
-                    order.describe(request.attributes()), request.tags(), body.checksums(), policy.name(),
-                    history.partSizes(),
-                    request.lock());
-            boolean readInCommit = directory.levels().current().isAtLeast(FormatLevel.V25);
-            Outcome.Applied written = write.commit(Origin.Way.DIRECT,
-                    new ObjectCommand.ImportObject(new ObjectCommand.CommitObject(container.ref(), write.id(),
-                            version, head, write.unstaged(), request.condition(), node.settings().graces()),
-                            importable(history.lastModified()),
-                            history.lastRead().filter(_ -> readInCommit).map(this::importable)),
-                    Subject.of(container.name(), head.key(), request.condition()));
-            ObjectStat stat = head.stat(container.name(), Proposals.written(written));
-            if (!readInCommit && history.lastRead().isPresent()) {
-                importRead(context, stat.ref(), history.lastRead().get());
-            }
-            return stat;
-        }
-    }
-
-    @Override
-    public void importRead(RequestContext context, ObjectRef ref, Instant at) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, ref.container(), ref.key());
-        VersionId version = ref.version().orElseThrow();
-        Instant read = importable(at);
-        if (directory.kept(container.ref(), ref.key(), version)
-                .filter(found -> found.lastRead().orElse(Instant.EPOCH).isBefore(read.minus(Duration.ofDays(1))))
-                .isPresent()) {
-            node.proposals().apply(context, new TieringCommand.NoteReads(container.ref(),
-                    List.of(new TieringCommand.ReadNote(ref.key(), version, read))), Subject.of(container.name()));
-        }
-    }
-
-    @Override
-    public VersionId importMarker(RequestContext context, ContainerName name, ObjectKey key, Instant lastModified,
-            WriteCondition condition)
-            throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.DELETE_OBJECT, name, key);
-        VersionId marker = node.newVersion();
-        node.proposals().apply(context, new ObjectCommand.ImportMarker(container.ref(), key, marker,
-                importable(lastModified), condition, node.settings().graces()), Subject.of(name, key, condition));
-        return marker;
-    }
-
-    /** File systems hold times that milliseconds in a long do not. */
-    private Instant importable(Instant time) {
-        Instant now = node.clock().instant();
-        return time.isAfter(now) ? now : time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
     }
 
     /** Refuses before the bytes come what the commit would refuse, and what S3 does not lock: bytes without a checksum. */

@@ -1,7 +1,9 @@
 package io.spillway.cluster.api.object;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -15,6 +17,8 @@ import io.spillway.cluster.api.name.VersionId;
 public interface ObjectImports {
     /** Stands for the access key in an import's requests. Background work yields to clients, but not to imports. */
     String ACCESS_KEY = "import";
+    /** {@link #importRead} ignores a read that advances the last read by no more than this. */
+    Duration READ_STEP = Duration.ofDays(1);
 
     /**
      * Stores a new current version of up to {@link SourceHistory#MAX_BYTES}. Its lock may hold a retention that is over, and its
@@ -24,6 +28,29 @@ public interface ObjectImports {
      */
     ObjectStat importObject(RequestContext context, ObjectWriter.PutRequest request, SourceHistory history,
             ObjectSource source) throws ObjectStoreException, IOException;
+
+    /** Begins a batch of small objects. The caller must be allowed to write every key of the bucket. */
+    Batch beginBatch(RequestContext context, ContainerName container) throws ObjectStoreException;
+
+    /**
+     * Imports objects with distinct keys, which share their syncs and log commands. Each has its own condition, and is
+     * stored or refused alone. Inline bodies stay in memory until the commit. For one thread.
+     */
+    interface Batch extends AutoCloseable {
+        /** Reads the source, and fails as {@link #importObject} does. A failure does not affect the other objects. */
+        void add(ObjectWriter.PutRequest request, SourceHistory history, ObjectSource source)
+                throws ObjectStoreException, IOException;
+
+        /**
+         * Returns the keys that are now durable. The others were refused, and {@link #importObject} tells why. If this
+         * throws, any of the objects may be stored.
+         */
+        Set<ObjectKey> commit() throws ObjectStoreException;
+
+        /** Discards what is not committed. Below format level 26, {@link #add} has committed each object already. */
+        @Override
+        void close();
+    }
 
     /**
      * Makes a delete marker with this time the latest version of its key.

@@ -83,7 +83,7 @@ final class FoldedScan<T> {
         if (limit == 0) {
             return;
         }
-        int fetch = FIRST_FETCH;
+        int fetch = delimiter.length == 0 ? Math.min(limit + 1, LARGEST_FETCH) : FIRST_FETCH;
         List<T> batch = first.rows(source, high, fetch);
         while (!batch.isEmpty()) {
             byte @Nullable [] jump = null;

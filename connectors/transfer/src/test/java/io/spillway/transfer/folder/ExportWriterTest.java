@@ -1,0 +1,99 @@
+package io.spillway.transfer.folder;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectContent;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.line.pace.Throttle;
+import io.spillway.line.pace.Ticker;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class ExportWriterTest {
+    @TempDir
+    private Path root;
+    @TempDir
+    private Path elsewhere;
+
+    private record Empty(ObjectStat stat) implements ObjectContent {
+        @Override
+        public void select(ObjectContent.ByteRange range) {}
+
+        @Override
+        public int read(ByteBuffer target) {
+            return -1;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private ExportWriter open() throws IOException {
+        return new ExportWriter(ExportWriter.Destination.of(root, Set.of()), 100);
+    }
+
+    private void write(ExportWriter writer, String name) throws Exception {
+        var stat = new ObjectStat(ObjectRef.current(new ContainerName("files"), new ObjectKey(name)).at(VersionId.NULL),
+                Optional.empty(), 0, "", Instant.EPOCH, ObjectStat.ObjectAttributes.NONE, Tags.NONE, List.of(),
+                new StoragePolicyName("SINGLE"), ObjectStat.STANDARD, List.of(), ObjectLock.NONE);
+        writer.write(new ExportedFile(root, 0700, name, stat), new Empty(stat), new Throttle(Ticker.SYSTEM));
+    }
+
+    @Test
+    void filesThatAreNotPublishedLeaveTheOldOnes() throws Exception {
+        Path old = Files.writeString(root.resolve("a"), "old");
+
+        try (ExportWriter writer = open()) {
+            write(writer, "a");
+            write(writer, "b");
+        }
+
+        assertThat(FileTrees.walk(root)).containsExactly(root, old);
+        assertThat(old).hasContent("old");
+    }
+
+    @Test
+    void theTemporaryFileOfACrashedAttemptIsReplaced() throws Exception {
+        try (ExportWriter crashed = open(); ExportWriter resumed = open()) {
+            write(crashed, "a");
+            write(resumed, "a");
+            resumed.publish();
+
+            assertThat(FileTrees.walk(root)).containsExactly(root, root.resolve("a"));
+        }
+    }
+
+    @Test
+    void aFolderThatBecomesALinkDuringABatchRedirectsNothing() throws Exception {
+        ExportWriter writer = open();
+        write(writer, "a/1");
+        Files.move(root.resolve("a"), root.resolve("moved"));
+        Files.createSymbolicLink(root.resolve("a"), elsewhere);
+
+        write(writer, "a/2");
+        write(writer, "b/1");
+
+        assertThatThrownBy(() -> write(writer, "a/3")).hasMessageContaining("symbolic link");
+        assertThatThrownBy(writer::publish).hasMessageContaining("symbolic link");
+        assertThatThrownBy(writer::close).hasMessageContaining("symbolic link");
+        assertThat(elsewhere).isEmptyDirectory();
+    }
+}

@@ -1,0 +1,35 @@
+package io.spillway.cluster.api.object;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+
+/**
+ * Reads many objects of one bucket at a time, for the appliance's own jobs. These reads need no permissions, and do not
+ * count as reads by a client.
+ */
+public interface BatchReads {
+    /**
+     * A current version as a listing shows it, which is without its tags.
+     *
+     * @param lastRead in steps of a day; empty if it was never read
+     */
+    record Listed(ObjectStat stat, Optional<Instant> lastRead) {}
+
+    /** The current versions of the keys that have one. Neighbouring keys share one page of the bucket. */
+    Map<ObjectKey, Listed> find(ContainerName bucket, Collection<ObjectKey> keys) throws ObjectStoreException;
+
+    /**
+     * Reads small versions into memory and verifies them. Neighbours in a pack share one request, and bypass the read
+     * cache. The caller bounds the sum of the sizes.
+     *
+     * @return the content of each version, or empty if it has to be read by {@link ObjectReader#get}: it is gone,
+     *         archived, damaged, a manifest, or has several metachunks
+     */
+    List<Optional<ObjectContent>> fetch(ContainerName bucket, List<ObjectStat> versions) throws ObjectStoreException;
+}

@@ -1,0 +1,227 @@
+package io.spillway.cluster.store;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Authoriser.Action;
+import io.spillway.cluster.api.object.ObjectImports;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
+import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.SourceHistory;
+import io.spillway.cluster.chunk.ChunkDescription.Provenance;
+import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
+import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.ObjectCommand;
+import io.spillway.cluster.directory.ObjectCommand.CommitObject;
+import io.spillway.cluster.directory.ObjectCommand.ImportObject;
+import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.encryption.ObjectEncryption;
+import io.spillway.cluster.placement.StoragePolicies;
+
+/** Writes versions that keep the history of another system, singly or by the batch. */
+final class VersionImports implements ObjectImports {
+    /** Clients of the bucket wait while a command is applied. */
+    private static final int MAX_OBJECTS_PER_COMMAND = 256;
+
+    private final LocalNode node;
+    private final Directory directory;
+    private final AccessCheck access;
+    private final ObjectEncryption encryption;
+    private final BodyWriter bodies;
+
+    VersionImports(LocalNode node, AccessCheck access, ObjectEncryption encryption) {
+        this.node = node;
+        this.access = access;
+        this.encryption = encryption;
+        directory = node.directory();
+        bodies = new BodyWriter(node);
+    }
+
+    /** A version whose body is written, but not committed. */
+    private record Uncommitted(PendingWrite write, VersionId version, ObjectHead head, WriteCondition condition,
+            SourceHistory history) {}
+
+    @Override
+    public ObjectStat importObject(RequestContext context, PutRequest request, SourceHistory history,
+            ObjectSource source) throws ObjectStoreException, IOException {
+        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
+        VersionId version = node.newVersion();
+        try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
+            return commitAlone(context, writeBody(context, write, version, request, history, source));
+        }
+    }
+
+    private Uncommitted writeBody(RequestContext context, PendingWrite write, VersionId version, PutRequest request,
+            SourceHistory history, ObjectSource source) throws ObjectStoreException, IOException {
+        ContainerEntry container = write.container();
+        StoragePolicies.Chosen policy = node.choosePolicy(container, request.storagePolicy());
+        if (!request.lock().equals(ObjectLock.NONE) && directory.locking(container.ref()).isEmpty()) {
+            throw new ObjectStoreException.NotLocking();
+        }
+        node.requireAllowed(request.lock().retention());
+        var order = new BodyWriter.Order(policy, 0, request.checksums(), SourceHistory.MAX_BYTES,
+                Provenance.of(version), encryption.newKey(container, context.encryption()));
+        BodyWriter.Body body = bodies.write(context, source, order, write);
+        if (!history.partSizes().isEmpty()) {
+            long inParts = history.partSizes().stream().mapToLong(Long::longValue).sum();
+            if (inParts != body.length()) {
+                throw new ObjectStoreException.WrongLength(inParts, body.length());
+            }
+        }
+        ObjectHead head = new ObjectHead(request.key(), body.length(), history.etag().orElse(body.etag()),
+                order.describe(request.attributes()), request.tags(), body.checksums(), policy.name(),
+                history.partSizes(), request.lock());
+        return new Uncommitted(write, version, head, request.condition(), history);
+    }
+
+    /** Waits until the chunk files are durable, and returns the command that commits them. */
+    private ImportObject prepareCommit(Uncommitted object) throws ObjectStoreException {
+        PendingWrite write = object.write();
+        write.awaitSealed();
+        return new ImportObject(new CommitObject(write.container().ref(), write.id(), object.version(), object.head(),
+                write.unstaged(), object.condition(), node.settings().graces()),
+                importable(object.history().lastModified()),
+                object.history().lastRead().filter(_ -> hasLevel(FormatLevel.V25)).map(this::importable));
+    }
+
+    private boolean hasLevel(FormatLevel level) {
+        return directory.levels().current().isAtLeast(level);
+    }
+
+    private ObjectStat commitAlone(RequestContext context, Uncommitted object) throws ObjectStoreException {
+        ContainerName bucket = object.write().container().name();
+        ImportObject command = prepareCommit(object);
+        ObjectStat stat = object.head().stat(bucket, Proposals.written(object.write().commit(Origin.Way.DIRECT, command,
+                Subject.of(bucket, object.head().key(), object.condition()))));
+        if (command.lastRead().isEmpty() && object.history().lastRead().isPresent()) {
+            importRead(context, stat.ref(), object.history().lastRead().get());
+        }
+        return stat;
+    }
+
+    @Override
+    public Batch beginBatch(RequestContext context, ContainerName container) throws ObjectStoreException {
+        return new OpenBatch(context, access.enter(context, Action.WRITE_OBJECT, container, ""));
+    }
+
+    private final class OpenBatch implements Batch {
+        private final RequestContext context;
+        private final ContainerEntry container;
+        private final SealBatch seals = new SealBatch(node);
+        private final Map<ObjectKey, PendingWrite> writes = new HashMap<>();
+        private final List<Uncommitted> waiting = new ArrayList<>();
+        private final Set<ObjectKey> stored = new HashSet<>();
+
+        OpenBatch(RequestContext context, ContainerEntry container) {
+            this.context = context;
+            this.container = container;
+        }
+
+        @Override
+        public void add(PutRequest request, SourceHistory history, ObjectSource source)
+                throws ObjectStoreException, IOException {
+            if (!request.container().equals(container.name()) || writes.containsKey(request.key())) {
+                throw new IllegalArgumentException("a batch takes distinct keys of one bucket");
+            }
+            VersionId version = node.newVersion();
+            PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key());
+            writes.put(request.key(), write);
+            write.sealWith(seals);
+            Uncommitted object = writeBody(context, write, version, request, history, source);
+            if (write.isStaged() || !hasLevel(FormatLevel.V26)) {
+                stored.add(commitAlone(context, object).ref().key());
+            } else {
+                waiting.add(object);
+            }
+        }
+
+        @Override
+        public Set<ObjectKey> commit() throws ObjectStoreException {
+            for (int from = 0; from < waiting.size(); from += MAX_OBJECTS_PER_COMMAND) {
+                commitTogether(waiting.subList(from, Math.min(waiting.size(), from + MAX_OBJECTS_PER_COMMAND)));
+            }
+            waiting.clear();
+            return Collections.unmodifiableSet(stored);
+        }
+
+        private void commitTogether(List<Uncommitted> objects) throws ObjectStoreException {
+            List<ImportObject> commits = new ArrayList<>();
+            for (Uncommitted object : objects) {
+                commits.add(prepareCommit(object));
+            }
+            objects.forEach(object -> object.write().beginCommit());
+            Outcome outcome = node.proposals().propose(context,
+                    new ObjectCommand.ImportObjects(container.ref(), commits));
+            for (int i = 0; i < objects.size(); i++) {
+                Outcome own = outcome instanceof Outcome.Each(List<Outcome> each) ? each.get(i) : outcome;
+                objects.get(i).write().endCommit(own);
+                if (!PendingWrite.isRefusedForGood(own)) {
+                    Proposals.written(Proposals.applied(own, Subject.of(container.name())));
+                    stored.add(objects.get(i).head().key());
+                }
+            }
+            if (outcome instanceof Outcome.Refused(Refusal.TooLarge _) && objects.size() > 1) {
+                commitTogether(objects.subList(0, objects.size() / 2));
+                commitTogether(objects.subList(objects.size() / 2, objects.size()));
+            }
+        }
+
+        @Override
+        public void close() {
+            seals.close();
+            writes.values().forEach(PendingWrite::close);
+        }
+    }
+
+    @Override
+    public void importRead(RequestContext context, ObjectRef ref, Instant at) throws ObjectStoreException {
+        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, ref.container(), ref.key());
+        VersionId version = ref.version().orElseThrow();
+        Instant read = importable(at);
+        if (directory.kept(container.ref(), ref.key(), version)
+                .filter(found -> found.lastRead().orElse(Instant.EPOCH).isBefore(read.minus(READ_STEP)))
+                .isPresent()) {
+            node.proposals().apply(context, new TieringCommand.NoteReads(container.ref(),
+                    List.of(new TieringCommand.ReadNote(ref.key(), version, read))), Subject.of(container.name()));
+        }
+    }
+
+    @Override
+    public VersionId importMarker(RequestContext context, ContainerName name, ObjectKey key, Instant lastModified,
+            WriteCondition condition)
+            throws ObjectStoreException {
+        ContainerEntry container = access.enter(context, Action.DELETE_OBJECT, name, key);
+        VersionId marker = node.newVersion();
+        node.proposals().apply(context, new ObjectCommand.ImportMarker(container.ref(), key, marker,
+                importable(lastModified), condition, node.settings().graces()), Subject.of(name, key, condition));
+        return marker;
+    }
+
+    /** File systems hold times that milliseconds in a long do not. */
+    private Instant importable(Instant time) {
+        Instant now = node.clock().instant();
+        return time.isAfter(now) ? now : time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
+    }
+}
