@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -87,8 +90,23 @@ public final class BackupCheck implements AutoCloseable {
      * @param unreachable why it has not answered since, or is not this node's
      * @param damaged the references of the buckets whose backups are missing or damaged, and the shared folders that are
      * @param fault describes that damage
+     * @param skipped the references of the buckets that the check could not read
+     * @param skippedAt when all of those had last been checked
      */
-    public record Verdict(Optional<Instant> at, Optional<String> unreachable, Set<String> damaged, String fault) {
+    public record Verdict(Optional<Instant> at, Optional<String> unreachable, Set<String> damaged, String fault,
+            Set<String> skipped, Optional<Instant> skippedAt) {
+        /** Returns when the last check began that covered the bucket's backup. */
+        public Optional<Instant> checkedAt(ContainerRef bucket) {
+            return skipped.contains(bucket.value()) || skipped.contains(ALL) ? skippedAt : at;
+        }
+
+        /** Returns the verdict of the next check, in which the buckets that it skipped keep their older date. */
+        private Verdict followedBy(Instant begun, Set<String> nowDamaged, String nowFault, Set<String> nowSkipped) {
+            boolean again = skipped.contains(ALL) || !Collections.disjoint(skipped, nowSkipped);
+            return new Verdict(Optional.of(begun), Optional.empty(), nowDamaged, nowFault, nowSkipped,
+                    again ? skippedAt : at);
+        }
+
         public Optional<String> faultOf(ContainerRef bucket) {
             return Optional.of(fault)
                     .filter(_ -> Stream.of(bucket.value(), NAMESPACE, KEYS, ALL).anyMatch(damaged::contains));
@@ -108,11 +126,21 @@ public final class BackupCheck implements AutoCloseable {
     }
 
     public Verdict verdict(Target target) {
-        return texts.find(row(target.name())).map(text -> text.split("\n", -1))
+        // A verdict of an earlier release lacks the last two lines.
+        return texts.find(row(target.name())).map(text -> (text + "\n\n").split("\n", -1))
                 .filter(lines -> lines[0].equals(target.fingerprint()))
                 .map(lines -> new Verdict(nonEmpty(lines[1]).map(Instant::parse), nonEmpty(lines[2]),
-                        nonEmpty(lines[3]).map(words -> Set.of(words.split(" "))).orElse(Set.of()), lines[4]))
-                .orElse(new Verdict(Optional.empty(), Optional.empty(), Set.of(), ""));
+                        parseFolders(lines[3]), lines[4], parseFolders(lines[5]),
+                        nonEmpty(lines[6]).map(Instant::parse)))
+                .orElse(new Verdict(Optional.empty(), Optional.empty(), Set.of(), "", Set.of(), Optional.empty()));
+    }
+
+    private static Set<String> parseFolders(String line) {
+        return line.isEmpty() ? Set.of() : Set.of(line.split(" "));
+    }
+
+    private static String formatFolders(Set<String> folders) {
+        return folders.size() > MAX_NAMED ? ALL : String.join(" ", folders);
     }
 
     private static Optional<String> nonEmpty(String text) {
@@ -122,7 +150,8 @@ public final class BackupCheck implements AutoCloseable {
     private void store(Target target, Verdict verdict) throws ObjectStoreException {
         texts.keep(row(target.name()), Stream.of(target.fingerprint(), verdict.at.map(Instant::toString).orElse(""),
                 verdict.unreachable.orElse(""),
-                verdict.damaged.size() > MAX_NAMED ? ALL : String.join(" ", verdict.damaged), verdict.fault)
+                formatFolders(verdict.damaged), verdict.fault, formatFolders(verdict.skipped),
+                verdict.skippedAt.map(Instant::toString).orElse(""))
                 .map(line -> line.replace('\n', ' ')).collect(Collectors.joining("\n")));
     }
 
@@ -131,7 +160,7 @@ public final class BackupCheck implements AutoCloseable {
         Verdict last = verdict(target);
         store(target, new Verdict(last.at,
                 Optional.of("target " + target.name() + " failed its last check: " + why.getMessage()), last.damaged,
-                last.fault));
+                last.fault, last.skipped, last.skippedAt));
     }
 
     /** Withdraws the claims on a target until its packs are listed, because something else has deleted objects there. */
@@ -264,17 +293,21 @@ public final class BackupCheck implements AutoCloseable {
          */
         synchronized void check(Target target, Predicate<String> deep, Reaction onNewLoss)
                 throws ObjectStoreException, CloudException {
-            Optional<Instant> begun = Optional.of(clock.instant());
+            Instant begun = clock.instant();
             target.ownership().prove();
             Verdict before = verdict(target);
-            Set<String> damaged = findDamage(target, deep, () -> unfinished = true);
+            Set<String> skipped = new HashSet<>();
+            Set<String> damaged = findDamage(target, deep, bucket -> {
+                unfinished = true;
+                skipped.add(bucket.value());
+            });
             if (damaged.stream()
                     .anyMatch(folder -> !folder.equals(NAMESPACE) && !before.isDamaged(folder))) {
                 onNewLoss.run();
             }
             String fault = "backups or keys are missing or damaged in target " + target.name();
             if (!damaged.isEmpty()) {
-                store(target, new Verdict(begun, Optional.empty(), damaged, fault + ", and are being replaced"));
+                store(target, before.followedBy(begun, damaged, fault + ", and are being replaced", skipped));
             }
             if (deep.test(KEYS) || !keys.equals(Optional.of(listKeys(target)))) {
                 damaged.add(KEYS);
@@ -292,8 +325,8 @@ public final class BackupCheck implements AutoCloseable {
                     break;
                 }
             }
-            store(target, new Verdict(begun, Optional.empty(), damaged,
-                    damaged.isEmpty() ? "" : fault + ", and cannot be replaced: " + cause));
+            store(target, before.followedBy(begun, damaged,
+                    damaged.isEmpty() ? "" : fault + ", and cannot be replaced: " + cause, skipped));
             if (damaged.isEmpty()) {
                 alarms.clear(missingSubject(target.name()));
             } else {
@@ -328,7 +361,7 @@ public final class BackupCheck implements AutoCloseable {
         return target.store().listAll(cluster + "/" + KEYS + "/", CloudRemover.MAX_DELETES);
     }
 
-    private Set<String> findDamage(Target target, Predicate<String> deep, Runnable skipped)
+    private Set<String> findDamage(Target target, Predicate<String> deep, Consumer<ContainerRef> skipped)
             throws ObjectStoreException, CloudException {
         Set<String> damaged = new LinkedHashSet<>();
         BackupListing listing = maker.listing(target);
@@ -348,7 +381,7 @@ public final class BackupCheck implements AutoCloseable {
                     }
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     LOG.debug("The backup of bucket {} keeps its last verdict: {}", bucket, e.getMessage());
-                    skipped.run();
+                    skipped.accept(bucket);
                     if (verdict(target).isDamaged(bucket.value())) {
                         damaged.add(bucket.value());
                     }

@@ -147,7 +147,8 @@ public final class Claims {
         Optional<BackupCheck.Verdict> verdict = target.map(check::verdict);
         Instant now = packs.clock().instant();
         // An upload verifies its backup too. After a step of the clock, either time may be in the future.
-        Optional<Instant> verified = Stream.concat(backup.stream(), verdict.flatMap(BackupCheck.Verdict::at).stream())
+        Optional<Instant> verified = Stream
+                .concat(backup.stream(), verdict.flatMap(found -> found.checkedAt(bucket.ref())).stream())
                 .min(Comparator.comparing(time -> Duration.between(time, now).abs())).filter(_ -> backup.isPresent());
         Survey survey = survey(bucket, state.position());
         Set<String> needed = new TreeSet<>(survey.targets);

@@ -128,6 +128,31 @@ class EvidenceTest extends ProtectedScenario {
     }
 
     @Test
+    void aCheckThatSkipsABucketDoesNotRenewItsEvidence() throws Exception {
+        PolicyVersion policy = protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        round();
+        node.engine().checkBackups();
+        Optional<Instant> verified = claim().verified();
+        node.close();
+        Path file = files("", bucket + ".db").getFirst();
+        Path away = Files.move(file, folder.resolve("away"));
+        clock.advance(Duration.ofMinutes(70));
+        node = open();
+        node.inForce(policy);
+
+        node.engine().checkBackups();
+
+        node.close();
+        Files.move(away, file);
+        node = open();
+        node.inForce(policy);
+        assertThat(claim().verified()).isPresent().isEqualTo(verified);
+        node.engine().checkBackups();
+        assertThat(claim().verified().orElseThrow()).isAfter(verified.orElseThrow());
+    }
+
+    @Test
     void aLostBackupWithdrawsTheClaimUntilThePacksAreListed() throws Exception {
         putTiered(BOTH, "k");
         assertThat(audit().troubles()).isEmpty();
