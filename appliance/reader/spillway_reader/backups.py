@@ -11,6 +11,8 @@ from itertools import chain
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+import zstandard
+
 from .ciphers import MAGIC, decrypt_file
 from .encoding import Fields
 from .errors import FAILURES, Report, Unreadable
@@ -19,6 +21,7 @@ from .target import Target
 
 NAMESPACE = "namespace"
 HEAD_COMPLEMENT = 999_999_999_999
+ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
 NAME = re.compile(r"(\d+)-(\d+)-(\d+)\.(?:sqlite|after-(\d+)-(\d+)-(\d+))")
 # These are the values of SQLite's user_version at format levels 23 to 26.
 NAMESPACE_FORMATS = range(10, 14)
@@ -138,6 +141,22 @@ class Branch:
         with destination.open("wb") as file:
             encrypted = first.startswith(MAGIC)
             file.writelines(decrypt_file(Fields(pieces), self._keyring, backup.name) if encrypted else pieces)
+        _decompress(destination)
+
+
+def _decompress(file: Path) -> None:
+    """Replaces a compressed backup by its database. SQLite's integrity check finds one that is cut short."""
+    plain = file.with_suffix(".plain")
+    with file.open("rb") as source:
+        if source.read(len(ZSTD_MAGIC)) != ZSTD_MAGIC:
+            return
+        source.seek(0)
+        try:
+            with plain.open("wb") as destination:
+                zstandard.ZstdDecompressor().copy_stream(source, destination)
+        except zstandard.ZstdError as failure:
+            raise Unreadable(f"it cannot be decompressed: {failure}") from failure
+    plain.replace(file)
 
 
 def _chain_of(backup: Backup, backups: list[Backup]) -> list[Backup]:

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from .crc import crc32c
-from .encoding import Fields, decode_places
+from .encoding import Fields, decode_attributes, decode_places
 from .errors import FAILURES, Report, Unreadable
 
 STATES = {"version": "current", "former": "noncurrent", "expired": "history"}
@@ -134,7 +134,7 @@ class Bucket:
                 "SELECT value FROM attributes WHERE version = ?", [row["version"]]).fetchone()
             if stored is None or _checksum(stored) != attributes_checksum:
                 raise Unreadable("its attributes are damaged")
-            details = Fields(stored).cbor()
+            details = decode_attributes(stored["value"])
         attributes = details.get("attributes", {})
         return Version(
             key=row["key"].decode(), id=row["version"], named=bool(flags & NAMED), state=STATES[table],

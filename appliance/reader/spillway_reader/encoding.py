@@ -9,6 +9,11 @@ from .errors import Unreadable
 
 CBOR_BREAK = object()
 CBOR_SIMPLE_VALUES = {20: False, 21: True, 22: None, 31: CBOR_BREAK}
+COMPACT_ATTRIBUTES = b"\x01"
+ATTRIBUTE_WORDS = (
+    "content-type", "application/octet-stream", "application/x-directory", "text/plain", "mtime", "atime", "mode",
+    "uid", "gid", "file-mtime", "file-atime", "file-permissions", "file-owner", "file-group", "link-target", "100644",
+    "100755", "40755", "FULL_OBJECT", "CRC32", "CRC32C", "CRC64NVME")
 
 
 class Fields:
@@ -68,6 +73,23 @@ class Fields:
                 return self.cbor()
             items = [self.cbor() for _ in range(count if major == 4 else 2 * count)]
         return items if major == 4 else {items[i]: items[i + 1] for i in range(0, len(items), 2)}
+
+
+def decode_attributes(data: bytes) -> Any:
+    """Returns either form of a row of the table attributes as its CBOR map (docs/formats/container-file.md)."""
+    if not data.startswith(COMPACT_ATTRIBUTES):
+        return Fields([data]).cbor()
+    fields = Fields([data[1:]])
+
+    def text() -> str:
+        length = fields.varint()
+        return ATTRIBUTE_WORDS[-1 - length] if length < 0 else fields.take(length).decode()
+
+    def pairs() -> dict[str, str]:
+        return {text(): text() for _ in range(fields.varint())}
+
+    return {"attributes": {"headers": pairs(), "metadata": pairs()},
+            "partSizes": [fields.varint() for _ in range(fields.varint())]}
 
 
 def decode_places(data: bytes) -> Iterator[tuple[int, int]]:

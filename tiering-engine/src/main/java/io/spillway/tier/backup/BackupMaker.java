@@ -37,6 +37,7 @@ import io.spillway.tier.backup.BackupTurns.Turn;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.BucketEpochs;
+import io.spillway.tier.pack.CompressedFile;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 
@@ -358,7 +359,10 @@ public final class BackupMaker {
         long made = containers.date().toEpochMilli();
         tools.failpoints().before(Step.BACKUP_COPY);
         ContainerBackups.Copy copy = containers.copyTo(container, scratch, earlier.reversed().stream().findFirst(),
-                content.inline());
+                content.inline(), folder.target().name());
+        if (copy.compressible() && folder.target().compression().isOn()) {
+            CompressedFile.compress(scratch);
+        }
         tools.failpoints().after(Step.BACKUP_COPY);
         List<Long> marks = new ArrayList<>(copy.incremental() ? earlier : List.of());
         copy.mark().ifPresent(marks::add);

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.encryption.DecryptingReader.MissingKeyException;
+import io.spillway.tier.pack.CompressedFile;
 import io.spillway.tier.restore.RestoreReport.UnusableCopy;
 import io.spillway.tier.target.Target;
 
@@ -118,7 +119,7 @@ public final class BackupReader {
     }
 
     private RemoteObject fetch(StoredBackups.Entry copy, Path file)
-            throws RestoreException, CloudException, IOException {
+            throws RestoreException, CloudException, IOException, UnusableCopyException {
         RemoteObject remote = fetcher.fetch(target, copy, file);
         if (!DecryptingReader.decrypt(file, copy.ref().key(), target.keys()) && plain == Restore.PlainBackups.REFUSED) {
             throw new RestoreException("nothing was restored: the backup \"" + copy.ref().key()
@@ -127,6 +128,7 @@ public final class BackupReader {
                     + copy.name().made().truncatedTo(ChronoUnit.SECONDS)
                     + ", add --trust-plain-backups. Otherwise move that object out of the target, and run the restore again");
         }
+        CompressedFile.decompress(file);
         return remote;
     }
 }

@@ -17,7 +17,10 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.TargetIdentity;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.account.Usage;
+import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
 import io.spillway.tier.backup.StoredBackups;
@@ -51,6 +54,41 @@ class IncrementalBackupTest extends RestoreScenario {
         String key = backups(node.cloud()).getFirst();
         StoredBackups stored = StoredBackups.in(node.cloud(), key.substring(0, key.lastIndexOf('/') + 1));
         return stored.chain(stored.all().getFirst().name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBackupLeavesOutInlineObjectsOnlyWhileTheTargetHasThemInPacks(boolean revoked) throws Exception {
+        try (TestNode node = open()) {
+            node.createBucket();
+            for (int i = 0; i < 150; i++) {
+                node.put("x".repeat(900) + i, bytes(i, 4000));
+            }
+            tier(node);
+            node.put("untiered", bytes(150, 4000));
+            backUp(node);
+            assertThat(chain(node).getFirst().length()).isLessThan(150 * 1000);
+            if (revoked) {
+                for (Intent move : openIntents(node)) {
+                    var committed = (TransitionState.Committed) move.state();
+                    var _ = node.directory().transitions().advance(move, committed.revoke("its pack is missing"));
+                }
+                backUp(node);
+                assertThat(chain(node)).hasSize(2);
+            }
+        }
+
+        assertThat(LostNode.of(folder, clock).restore().unusable()).isEmpty();
+
+        try (TestNode node = open()) {
+            int inline = 0;
+            for (int i = 0; i < 150; i++) {
+                assertThat(node.read("x".repeat(900) + i)).isEqualTo(bytes(i, 4000));
+                inline += location(node, "x".repeat(900) + i) instanceof Location.Inline ? 1 : 0;
+            }
+            assertThat(inline).isEqualTo(revoked ? 100 : 0);
+            assertThat(node.read("untiered")).isEqualTo(bytes(150, 4000));
+        }
     }
 
     @Test

@@ -34,8 +34,9 @@ public interface ContainerBackups {
      * container keeps track of its changes.
      *
      * @param since a recorded mark; the copy then has only the changes since, if they are still known
+     * @param target gets the backup; that of a large container leaves out the inline objects that have moved there
      */
-    Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
+    Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, String target)
             throws ObjectStoreException, IOException;
 
     /** Estimates the size of a full backup of the container. */
@@ -71,8 +72,13 @@ public interface ContainerBackups {
     /** The containers whose chunks this node has moved since their backups. Callers add and remove; thread-safe. */
     Set<ContainerRef> outdatedByMoves();
 
-    /** @param mark lets a later backup build on this one; empty if changes are not tracked */
-    record Copy(long sequence, Optional<Long> mark, boolean incremental) {}
+    /**
+    * A backup in a scratch file.
+    *
+    * @param mark lets a later backup build on this one; empty if changes are not tracked
+    * @param compressible whether it belongs to a chain, at a format level whose restore decompresses backups
+    */
+    record Copy(long sequence, Optional<Long> mark, boolean incremental, boolean compressible) {}
 
     /**
      * A full backup and the increments on top of it. Recorded from format level 24 on.

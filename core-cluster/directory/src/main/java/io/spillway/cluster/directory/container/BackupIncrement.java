@@ -76,6 +76,10 @@ public final class BackupIncrement {
         reader.update("INSERT INTO page VALUES ('container',1,0,0)");
         reader.update("INSERT INTO page SELECT " + Table.KEY_LIST + " FROM journal WHERE id>? AND id<=?", after,
                 after + STEP);
+        // The parent may lack the body of a version that has lost its pack since; see InlineBodies.omitMoved.
+        reader.update("""
+                INSERT INTO page SELECT 'body', m.body, 0, 0 FROM page p CROSS JOIN metachunk m
+                  ON m.owner=p.k1 AND m.idx=p.k2 WHERE p.tbl='metachunk' AND m.body IS NOT NULL AND m.pack IS NULL""");
         reader.update("INSERT OR IGNORE INTO copy.changed SELECT * FROM page");
         for (Table table : listed(reader, tables, "page")) {
             define(reader, table);

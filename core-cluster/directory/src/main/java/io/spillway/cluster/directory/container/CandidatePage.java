@@ -121,7 +121,7 @@ final class CandidatePage {
                 ReadTable.find(file, version));
     }
 
-    private static Candidate candidate( VersionRow version, boolean intended,
+    private static Candidate candidate(VersionRow version, boolean intended,
             ObjectAttributes attributes, Optional<List<Instant>> reads) {
         return new Candidate(new Generation(version.key(), version.version(), version.size(), version.digest()),
                 Instant.ofEpochMilli(version.created()),

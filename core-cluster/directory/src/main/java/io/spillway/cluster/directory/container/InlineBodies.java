@@ -3,8 +3,11 @@ package io.spillway.cluster.directory.container;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -15,6 +18,55 @@ public final class InlineBodies {
     private static final byte[] FIRST = new byte[0];
 
     private InlineBodies() {}
+
+    /**
+    * Removes the bodies of versions that await their release, and whose verified pack is in the backup's own target. A
+    * restore completes those releases. If a move is revoked instead, the next increment brings its body.
+    */
+    public static void omitMoved(Path backup, String target) {
+        try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
+            // An increment has only the tables that changed.
+            if (Header.load(file).openIntents == 0
+                    || !Stream.of("body", "metachunk", "intent", "pack", "proof").allMatch(file::hasTable)) {
+                return;
+            }
+            // Zeroing the freed parts of pages lets them compress.
+            file.execute(
+                    "PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; PRAGMA secure_delete=FAST; PRAGMA cache_size=-8192");
+            file.update("BEGIN");
+            for (List<Moved> page = moved(file, FIRST); !page.isEmpty(); page = moved(file, page.getLast().intent)) {
+                omit(file, page, target);
+            }
+            file.execute("PRAGMA incremental_vacuum");
+            file.update("COMMIT");
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared, and the array never leaves this class
+    private record Moved(byte[] intent, long pack, long body) {}
+
+    private static List<Moved> moved(Database file, byte[] after) {
+        return file.all("""
+                SELECT i.id, m.pack, m.body FROM intent i CROSS JOIN metachunk m ON m.owner=i.version
+                WHERE i.open=1 AND i.id>? AND i.change_sequence>0 AND m.pack IS NOT NULL AND m.body IS NOT NULL
+                ORDER BY i.id LIMIT ?""", row -> new Moved(row.bytes(1), row.number(2), row.number(3)), after, PAGE);
+    }
+
+    private static void omit(Database file, List<Moved> page, String target) {
+        Map<Long, Boolean> inTarget = new HashMap<>();
+        boolean _ = file.inBatch(() -> {
+            for (Moved moved : page) {
+                if (inTarget
+                        .computeIfAbsent(moved.pack,
+                                pack -> ProofTable.find(file, pack).filter(held -> held.proof().doubt().isEmpty()
+                                        && List.of(held.object().target().split("\\+")).contains(target))
+                                        .isPresent())) {
+                    file.write(MetachunkTable.DELETE_BODY, moved.body);
+                }
+            }
+            return true;
+        });
+    }
 
     /** Empties every body that does not belong to a version which is free to leave. Needs room for a second file. */
     public static void withhold(Path backup, InlineObjects.Unheld rule) throws IOException {

@@ -52,7 +52,7 @@ final class MetachunkTable {
             "owner idx position length write local pack place stored blocks body policy crc", "owner idx",
             "write local pack place stored body policy crc");
     private static final RowWrite INSERT_BODY = RowWrite.into("INSERT", "body", 2);
-    private static final RowWrite DELETE_BODY = RowWrite.delete("body", "id");
+    static final RowWrite DELETE_BODY = RowWrite.delete("body", "id");
 
     private MetachunkTable() {}
 

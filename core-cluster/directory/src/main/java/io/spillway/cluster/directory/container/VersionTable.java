@@ -38,7 +38,6 @@ import io.spillway.cluster.directory.TieringCommand.Judged;
 import io.spillway.cluster.directory.TieringCommand.NoteReads;
 import io.spillway.cluster.directory.TieringCommand.ReadNote;
 import io.spillway.cluster.directory.TieringCommand.Stay;
-import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
 import io.spillway.cluster.directory.container.VersionRow.Shelf;
 import io.spillway.cluster.directory.container.VersionRow.Value;
@@ -88,7 +87,7 @@ final class VersionTable {
             row.begin();
             byte[] value = row.bytes(column);
             row.requireSum("attributes", narrow.value().attributes());
-            extras = Cbor.decode(value, Extras.class);
+            extras = ExtrasCodec.decode(value);
         }
         return extras;
     }
@@ -325,7 +324,7 @@ final class VersionTable {
         if (extras.equals(Extras.NONE)) {
             return 0;
         }
-        byte[] value = Cbor.encode(extras);
+        byte[] value = ExtrasCodec.encode(extras, tx.header().level);
         tx.file().write(INSERT_ATTRIBUTES, version, value);
         return tx.file().checksumOf(value);
     }

@@ -54,17 +54,18 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
 
     @Override
     public long copyTo(ContainerRef container, Path file) throws ObjectStoreException, IOException {
-        return write(container, file, Optional.empty(), new InlineObjects.None()).sequence();
+        Kind kind = write(container, file, Optional.empty(), new InlineObjects.None());
+        return checked(container, file, kind, new InlineObjects.None(), Optional.empty()).sequence();
     }
 
     @Override
-    public Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
+    public Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, String target)
             throws ObjectStoreException, IOException {
         if (since.isEmpty() && router.level().isAtLeast(FormatLevel.V24)
                 && router.read(container, ContainerReads::copyBytes) > INCREMENTAL_FROM) {
             Outcome.Applied _ = router.propose(new UpkeepCommand.StartJournal(container)).applied();
         }
-        return write(container, file, since, inline);
+        return checked(container, file, write(container, file, since, inline), inline, Optional.of(target));
     }
 
     @Override
@@ -86,7 +87,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
         FULL, BASE, INCREMENT
     }
 
-    private Copy write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
+    private Kind write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
             throws ObjectStoreException, IOException {
         refuseExisting(file);
         long needed = since.isPresent() ? 0 : copyBytes(container);
@@ -99,7 +100,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
         }
     }
 
-    private Copy write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, long needed,
+    private Kind write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, long needed,
             long free) throws ObjectStoreException, IOException {
         // The estimate goes by the last backup, which says nothing of a copy without the inline objects that it had.
         boolean mayBeLess = inline instanceof InlineObjects.None && router.level().isAtLeast(FormatLevel.V25);
@@ -107,9 +108,8 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
         if (needed > room && !mayBeLess) {
             throw noRoom(needed, room, file);
         }
-        Kind kind;
         try {
-            kind = router.use(container, open -> {
+            return router.use(container, open -> {
                 boolean tracked = BackupIncrement.isTracked(open);
                 if (tracked && since.isPresent() && BackupIncrement.write(open, since.get(), file, room, inline)) {
                     return Kind.INCREMENT;
@@ -128,7 +128,6 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
             }
             throw e;
         }
-        return checked(container, file, kind, inline);
     }
 
     private static ObjectStoreException noRoom(long needed, long room, Path file) {
@@ -138,9 +137,13 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
                         .formatted(needed, room, file.getParent()));
     }
 
-    private static Copy checked(ContainerRef container, Path copy, Kind kind, InlineObjects inline)
+    private Copy checked(ContainerRef container, Path copy, Kind kind, InlineObjects inline, Optional<String> target)
             throws ObjectStoreException, IOException {
+        boolean compact = kind != Kind.FULL && router.level().isAtLeast(FormatLevel.V26);
         try {
+            if (compact && target.isPresent() && !(inline instanceof InlineObjects.None)) {
+                InlineBodies.omitMoved(copy, target.get());
+            }
             if (inline instanceof InlineObjects.Unheld rule) {
                 InlineBodies.withhold(copy, rule);
             }
@@ -151,7 +154,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
             }
             return new Copy(ContainerFile.lastChangeOf(copy),
                     kind == Kind.FULL ? Optional.empty() : Optional.of(BackupIncrement.markOf(copy)),
-                    kind == Kind.INCREMENT);
+                    kind == Kind.INCREMENT, compact);
         } catch (UnusableCopyException | DamagedFileException e) {
             throw new ObjectStoreException.Damaged("bucket " + container
                     + " cannot be backed up, its copy is damaged: " + e.getMessage(), e);

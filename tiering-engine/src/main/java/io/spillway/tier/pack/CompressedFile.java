@@ -1,0 +1,60 @@
+package io.spillway.tier.pack;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+
+import com.github.luben.zstd.ZstdIOException;
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+
+/** Replaces a scratch file by one Zstandard frame of its bytes, and back. */
+public final class CompressedFile {
+    private static final byte[] MAGIC = {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd};
+    /** Most of what is left of a metadata backup are random ids and digests, so higher levels gain little. */
+    private static final int LEVEL = 1;
+    /** Space that stays free for the log and for deletes, which share the disk. */
+    private static final long RESERVE = 256 << 20;
+
+    private CompressedFile() {}
+
+    /** Leaves the file as it is if its disk cannot spare the space for a second one. */
+    public static void compress(Path file) throws IOException {
+        if (file.toFile().getUsableSpace() < Files.size(file) + RESERVE) {
+            return;
+        }
+        Path next = file.resolveSibling(file.getFileName() + ".zst");
+        try {
+            try (OutputStream stored = Files.newOutputStream(next);
+                    OutputStream out = new ZstdOutputStreamNoFinalizer(stored, LEVEL).setChecksum(true)) {
+                Files.copy(file, out);
+            }
+            Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(next);
+        }
+    }
+
+    /** Leaves a file that is not compressed as it is. */
+    public static void decompress(Path file) throws IOException, UnusableCopyException {
+        try (InputStream start = Files.newInputStream(file)) {
+            if (!Arrays.equals(start.readNBytes(MAGIC.length), MAGIC)) {
+                return;
+            }
+        }
+        Path next = file.resolveSibling(file.getFileName() + ".plain");
+        try (InputStream stored = Files.newInputStream(file); InputStream in = new ZstdInputStreamNoFinalizer(stored)) {
+            Files.copy(in, next, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
+        } catch (ZstdIOException e) {
+            throw new UnusableCopyException("it cannot be decompressed: " + e.getMessage(), e);
+        } finally {
+            Files.deleteIfExists(next);
+        }
+    }
+}
