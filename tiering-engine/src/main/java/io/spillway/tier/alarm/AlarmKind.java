@@ -65,6 +65,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
                     "$1 could delete or change tiered objects", "Change the setting at the provider"),
             new AlarmKind(WARNING, "audit of (target \\S+)", "/targets",
                     "damage in $1 would go undetected", "Probe the target, and audit it again"),
+            new AlarmKind(WARNING, "audit budget of (target \\S+)", "/targets",
+                    "damage in $1 would be detected late", "Raise tier.audit-requests"),
             new AlarmKind(WARNING, "deleted objects in .+", "/targets",
                     "$0 remain, and are billed", "Probe the target, and check its locks and delete permission"),
             new AlarmKind(WARNING, "object lock of (bucket \\S+) in (target \\S+)", "/targets",

@@ -67,6 +67,13 @@ final class AuditAlarms {
                 + ". It is retried automatically; until then, missing or altered objects there go undetected"));
     }
 
+    /** Raises or clears the alarm for a request budget that is too small for the target. */
+    void reportShortfall(String target, Optional<Long> neededRequests) {
+        tell("audit budget of target " + target, neededRequests.map(needed -> "the budget does not pay for a complete"
+                + " listing each week, so missing objects are found late. Raise tier.audit-requests to at least "
+                + needed));
+    }
+
     private static String message(Trouble trouble, String target) {
         String needed = "%s hold%s bytes of %s of yours; spillway object lost names those that are nowhere else"
                 .formatted(trouble.objects() == 1 ? "It" : "They", trouble.objects() == 1 ? "s" : "",

@@ -188,6 +188,7 @@ public final class Auditor {
     private void tell(String target, AuditState state) {
         AuditReport report = report(state, target);
         alarms.tell(target, report.troubles(), report);
+        alarms.reportShortfall(target, new Budget(settings, state).shortfall());
         told.add(target);
     }
 
@@ -294,7 +295,7 @@ public final class Auditor {
                     ? budget.betweenListings(Math.max(listing, state.ofLook(Figure.REQUESTS)),
                             state.ofLook(Figure.BYTES_READ), took)
                     : Budget.LONGEST_REST;
-            return !listed.plus(rest).isAfter(now);
+            return !listed.plus(rest).isAfter(now) && !listed.plus(budget.affordablePause(listed)).isAfter(now);
         }).orElse(true);
     }
 

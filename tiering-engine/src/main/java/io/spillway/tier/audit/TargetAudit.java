@@ -79,7 +79,8 @@ final class TargetAudit {
     private final Map<ContainerRef, List<Note>> notes = new HashMap<>();
     private final Keeping keeping;
     private final BooleanSupplier stopped;
-    private Budget.Aim aim = new Budget.Aim(Long.MIN_VALUE, 0);
+    private Budget.Aim aim = new Budget.Aim(Long.MIN_VALUE, 0, 0);
+    private long seenOfLastDay;
     private long keptNanos = System.nanoTime();
 
     /** Keeps how the audit stands, so that it goes on there after a restart. */
@@ -256,7 +257,7 @@ final class TargetAudit {
         if (!stands || archived || held.doubtful()
                 || ports.watch().hasMissed(target.name(), new CloudKey(reference.key()))) {
             prove(reference, held, archived || held.doubtful() ? Grade.SAMPLE : Grade.DIGEST, !archived);
-        } else if (held.day() <= aim.day()) {
+        } else if (held.day() < aim.day() || (held.day() == aim.day() && seenOfLastDay++ < aim.ofLastDay())) {
             boolean whole = ports.random().nextDouble() < aim.whole()
                     && budget.allows(Prover.REQUESTS, held.length());
             if (whole) {

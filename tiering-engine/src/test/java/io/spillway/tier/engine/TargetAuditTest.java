@@ -675,6 +675,32 @@ class TargetAuditTest extends EngineScenario {
         assertThat(report().ended()).as("a look ends no audit").isPresent().isNotEqualTo(former);
     }
 
+    /** The budget is as scarce as the default is for 25,000,000 packs: it pays for four listings. */
+    @Test
+    void aScarceBudgetLastsTheWholeIntervalAndRaisesAnAlarm() throws Exception {
+        readsAgain = false;
+        for (int i = 0; i < 10; i++) {
+            node.put("more-" + i, bytes(i, 20_000));
+        }
+        release();
+        restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 22, 1 << 30)));
+        assertThat(audit().count(Figure.WHOLE)).isPositive();
+
+        for (int day = 1; day < 30; day++) {
+            node.clock().advance(Duration.ofDays(1));
+            node.engine().auditor().look();
+            assertThat(node.engine().auditor().compared("cold").orElseThrow()).as("the last listing on day %d", day)
+                    .isAfter(node.clock().instant().minus(Duration.ofDays(11)));
+        }
+
+        assertThat(report().count(Figure.REQUESTS)).isLessThanOrEqualTo(22);
+        assertThat(node.engine().alarms()).filteredOn(alarm -> alarm.subject().equals("audit budget of target cold"))
+                .singleElement().asString().contains("tier.audit-requests to at least 40");
+        restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 40, 1 << 30)));
+        node.engine().auditor().look();
+        assertThat(node.engine().alarms()).extracting(Alarm::subject).doesNotContain("audit budget of target cold");
+    }
+
     /** The rest is for the next month, and a restart in between forgets nothing. */
     @Test
     void anAuditKeepsItsBudgetAndGoesOnWhereItWas() throws Exception {

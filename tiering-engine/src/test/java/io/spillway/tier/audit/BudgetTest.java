@@ -1,0 +1,32 @@
+package io.spillway.tier.audit;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.spillway.tier.audit.AuditReport.Figure;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class BudgetTest {
+    @Test
+    void theDefaultBudgetIsSpreadOverTwentyFiveMillionPacks() {
+        long packs = 25_000_000;
+        AuditState state = new AuditState("cold", "fingerprint", List.of());
+        state.begin(Instant.EPOCH);
+        Budget budget = new Budget(AuditSettings.DEFAULT, state);
+
+        Budget.Aim aim = budget.aim(new TreeMap<>(Map.of(1L, new Budget.SameDay(packs, packs << 24))),
+                Budget.listing(packs), Prover.REQUESTS, false);
+        state.add(Figure.OBJECTS, packs);
+        state.add(Figure.REQUESTS, Budget.listing(packs) + aim.ofLastDay() * Prover.REQUESTS);
+        state.end(Instant.EPOCH);
+
+        assertThat(aim.ofLastDay()).isEqualTo(16_663);
+        assertThat(budget.affordablePause(Instant.EPOCH)).isEqualTo(Duration.ofDays(15));
+        assertThat(budget.shortfall()).contains(200_040L);
+    }
+}
