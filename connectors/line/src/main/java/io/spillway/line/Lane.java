@@ -23,8 +23,8 @@ import io.spillway.line.meter.Work;
  * cover each one's round trip. Only finished requests count, because socket buffers hide how fast an upload really is.
  */
 public final class Lane {
-    /** Each stream has a thread and about a MiB of buffers. */
-    public static final int MAX_STREAMS = Math.clamp(TransferMemory.NODE.capacity() / (5 << 18), 8, 64);
+    public static final int MAX_STREAMS = maxStreams(TransferMemory.NODE.capacity(),
+            Runtime.getRuntime().availableProcessors());
 
     /** So many share 2 MiB/s without a timeout. Only throttling takes the limit lower. */
     private static final int FIRST = 4;
@@ -50,6 +50,7 @@ public final class Lane {
 
     private final int max;
     private final LongSupplier nanos;
+    private final SingleStream singleStream;
     /** Bounded by the callers' threads and buffers. */
     private final Deque<Slot> queue = new ArrayDeque<>();
     /** By the binary logarithm of a request's size. */
@@ -82,6 +83,16 @@ public final class Lane {
         this.nanos = nanos;
         changed = nanos.getAsLong();
         throttledAt = changed - CAUTION;
+        singleStream = new SingleStream(() -> state().bytesPerSecond(), nanos);
+    }
+
+    /** Each stream has a thread and about a MiB of buffers. A core serves 16; site replication numbers them in a byte. */
+    static int maxStreams(long transferMemory, int cores) {
+        return Math.clamp(transferMemory / (5 << 18), 8, Math.clamp(16L * cores, 64, 256));
+    }
+
+    public SingleStream singleStream() {
+        return singleStream;
     }
 
     /** Nanoseconds for each byte, of requests of about one size. Averages are compared, since single requests vary widely. */
@@ -231,7 +242,10 @@ public final class Lane {
 
         /** Makes a request with this as the {@link #currentSlot}. */
         public <T, X extends Throwable> T call(ScopedValue.CallableOp<T, X> request) throws X {
-            return ScopedValue.where(CURRENT, this).call(request);
+            long sent = nanos.getAsLong();
+            T response = ScopedValue.where(CURRENT, this).call(request);
+            singleStream.noteResponseTime(nanos.getAsLong() - sent);
+            return response;
         }
 
         /** Makes a request that carries the slot's bytes, and ends the slot if it succeeds. */

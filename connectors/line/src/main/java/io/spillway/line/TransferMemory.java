@@ -8,7 +8,8 @@ public final class TransferMemory {
     private static final long MIB = 1 << 20;
 
     /** Shared by all transfers of this process. */
-    public static final TransferMemory NODE = new TransferMemory(forHeap(Runtime.getRuntime().maxMemory()));
+    public static final TransferMemory NODE = new TransferMemory(
+            capacityFor(Runtime.getRuntime().maxMemory(), Runtime.getRuntime().availableProcessors()));
 
     private final long capacity;
     private final AtomicLong used;
@@ -27,9 +28,10 @@ public final class TransferMemory {
         return new TransferMemory(capacity * 3 / 4, used);
     }
 
-    /** 80 MiB fill 1 Gbit/s at 60 ms. The launcher derives the heap from the machine's memory, so larger machines get more. */
-    private static long forHeap(long heap) {
-        return heap < 200 * MIB ? heap / 6 : Math.min(heap / 3, Math.max(80 * MIB, heap / 16));
+    /** 80 MiB fill 1 Gbit/s at 60 ms. Each further core can move about as much again, if the heap allows it. */
+    static long capacityFor(long heap, int cores) {
+        long usable = Math.clamp(80 * MIB * (cores - 1), heap / 16, heap / 4);
+        return heap < 200 * MIB ? heap / 6 : Math.min(heap / 3, Math.max(80 * MIB, usable));
     }
 
     /** Empty if the budget does not have that much left. */

@@ -16,7 +16,7 @@ class LaneTest {
     private static final double MIB = 1 << 20;
 
     private long now;
-    private final Lane lane = new Lane(64, () -> now);
+    private Lane lane = new Lane(64, () -> now);
     private final List<Request> running = new ArrayList<>();
     private final Random random = new Random(1);
     private double longestSeconds;
@@ -148,5 +148,42 @@ class LaneTest {
 
         assertThat(throttled.repeatAsStraggler()).isFalse();
         assertThat(stalled.repeatAsStraggler()).isTrue();
+    }
+
+    @Test
+    void theLimitsOfAServerFillTenGigabitsAndThoseOfSmallNodesStay() {
+        long memory = TransferMemory.capacityFor(4L << 30, 16);
+        lane = new Lane(Lane.maxStreams(memory, 16), () -> now);
+
+        assertThat(run(30, 1190, 16, 60, 4)).isGreaterThan(1190 * 0.9);
+        assertThat(lane.limit() * 4L << 20).isLessThanOrEqualTo(memory);
+        assertThat(TransferMemory.capacityFor(320 << 20, 16)).isEqualTo(80 << 20);
+        assertThat(Lane.maxStreams(TransferMemory.capacityFor(4L << 30, 2), 2)).isEqualTo(64);
+    }
+
+    @Test
+    void oneStreamIsTriedOnlyForANearServiceAndKeptOnlyIfItIsFast() {
+        SingleStream stream = lane.singleStream();
+        run(5, 400, 400, 1, 4);
+        answerAfter(Duration.ofMillis(15));
+        assertThat(stream.isPreferred()).isFalse();
+        answerAfter(Duration.ofMillis(3));
+        for (long rate : List.of(350L, 90L)) {
+            assertThat(stream.isPreferred()).isTrue();
+            stream.measure(() -> {
+                now += 1_000_000_000L * 1024 / rate;
+                return 1 << 30;
+            });
+        }
+        answerAfter(Duration.ofMillis(3));
+        assertThat(stream.isPreferred()).isFalse();
+        now += Duration.ofMinutes(10).toNanos();
+        assertThat(stream.isPreferred()).isTrue();
+    }
+
+    private void answerAfter(Duration time) {
+        try (Lane.Slot slot = lane.takeNow(1)) {
+            slot.call(() -> now += time.toNanos());
+        }
     }
 }

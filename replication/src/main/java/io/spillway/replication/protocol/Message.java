@@ -225,8 +225,10 @@ public sealed interface Message {
     record Pieces(ContainerRef container, List<Part> parts, @JsonIgnore ByteBuffer bytes) implements OfContainer {
         /** Four blocks, which are checked as they are read. */
         public static final int MAX_BYTES = 1 << 20;
-        /** The most that this node sends or receives at once; 40 fill 1 Gbit/s at 250 ms. */
-        public static final int STREAMS = Math.min(40, Lane.MAX_STREAMS);
+        /** Forty streams fill 1 Gbit/s at 250 ms. */
+        public static final int BASE_STREAMS = Math.min(40, Lane.MAX_STREAMS);
+        /** The most that this node sends or receives at once. A large server's 160 fill 10 Gbit/s at 60 ms. */
+        public static final int STREAMS = Math.max(BASE_STREAMS, Lane.MAX_STREAMS * 5 / 8);
 
         public record Part(VersionId version, Piece piece, int length) {}
     }

@@ -31,6 +31,7 @@ public final class BulkPollers {
     private final Link receiver;
     private final Executor threads;
     private final Set<Integer> running = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> usedSinceStart = ConcurrentHashMap.newKeySet();
 
     public BulkPollers(PeerSiteClient primary, String path, Link receiver, Executor threads) {
         this.primary = primary;
@@ -39,9 +40,11 @@ public final class BulkPollers {
         this.threads = threads;
     }
 
-    /** Starts those that are not running. */
+    /** Starts the missing pollers. Their number follows their use, since a small primary has few connections. */
     public void start() {
-        IntStream.range(0, Message.Pieces.STREAMS).filter(running::add)
+        int wanted = Math.clamp(2L * usedSinceStart.size(), Message.Pieces.BASE_STREAMS, Message.Pieces.STREAMS);
+        usedSinceStart.clear();
+        IntStream.range(0, wanted).filter(running::add)
                 .forEach(poller -> threads.execute(() -> run(poller)));
     }
 
@@ -54,6 +57,7 @@ public final class BulkPollers {
                     break;
                 }
                 failures = 0;
+                usedSinceStart.add(poller);
             } catch (IOException | RuntimeException e) {
                 LOG.debug("a poll for object data failed", e);
                 failures++;

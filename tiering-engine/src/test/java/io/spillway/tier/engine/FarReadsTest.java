@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.spillway.cloud.api.CloudException;
@@ -118,6 +119,27 @@ class FarReadsTest extends FarTargetScenario {
         assertReads("large", large);
 
         assertThat(fetched()).isBetween((long) large.length, large.length * 1002L / 1000);
+    }
+
+    @Test
+    void aLongReadFromANearTargetUsesOneStreamUntilThatFallsBehind() throws Exception {
+        keys.turnOff();
+        byte[] huge = bytes(5, 66 * MIB);
+        node.put("huge", huge);
+        archive();
+        assertReads("huge", huge);
+        assertThat(fetched()).as("the change to one stream fetches nothing twice").isEqualTo(huge.length);
+
+        Thread reader = Thread.currentThread();
+        AtomicInteger streamed = new AtomicInteger();
+        faults.onOpen((store, ref, range) -> {
+            if (Thread.currentThread().equals(reader) && streamed.incrementAndGet() == 10) {
+                clientNanos.addAndGet(Duration.ofSeconds(5).toNanos());
+            }
+            return store.open(ref, range);
+        });
+        assertReads(node.context(), "huge", huge, 7, huge.length - 9);
+        assertThat(streamed).as("ranges take over after the slow request").hasValue(10);
     }
 
     @ParameterizedTest

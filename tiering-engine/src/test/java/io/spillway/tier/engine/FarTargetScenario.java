@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader.CloudContent;
@@ -30,7 +31,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 abstract class FarTargetScenario extends EngineScenario {
     static final int MIB = 1 << 20;
 
-    final Line line = new Line(untimedLane(), untimedLane(), untimedLane());
+    /** The clock of the clients' lane, which only a test advances. */
+    final AtomicLong clientNanos = new AtomicLong();
+    final Line line = new Line(untimedLane(), untimedLane(), new Lane(Lane.MAX_STREAMS, clientNanos::get));
     final TestKeys keys = new TestKeys();
     final Queue<Long> asked = new ConcurrentLinkedQueue<>();
 

@@ -18,6 +18,7 @@ import io.spillway.cluster.tiered.Blocks.Block;
 import io.spillway.cluster.tiered.Downloads.Claim;
 import io.spillway.line.Download;
 import io.spillway.line.Lane;
+import io.spillway.line.SingleStream;
 import io.spillway.line.TransferMemory;
 import io.spillway.line.Window;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class TieredRead implements AutoCloseable {
     private @Nullable Fetching fetching;
     private @Nullable Direct direct;
     private long directEnd;
+    private boolean streaming;
     private @Nullable Download awaited;
     private @Nullable ByteBuffer held;
     private long heldStart;
@@ -62,8 +64,9 @@ public final class TieredRead implements AutoCloseable {
      *
      * @param sequenceEnd where this read ends in its sequence
      * @param split whether it is worth several requests
+     * @param mayStream whether it uses a {@link SingleStream} if the target is near
      */
-    private record Fetching(ReadAhead sequence, long sequenceEnd, Blocks blocks, boolean split) {}
+    private record Fetching(ReadAhead sequence, long sequenceEnd, Blocks blocks, boolean split, boolean mayStream) {}
 
     TieredRead(TieredReads reads, TieredReads.Reader reader, TieredObject object, long end, Lane lane,
             Optional<ReadCache.Access> cache, Function<Metachunk, Direct> directReads) {
@@ -112,7 +115,16 @@ public final class TieredRead implements AutoCloseable {
             cache.ifPresent(access -> access.write(position, buffer));
             return;
         }
-        fetchAhead(from, position);
+        if (!from.mayStream || !lane.singleStream().isPreferred()) {
+            if (streaming) {
+                closeDirect();
+                streaming = false;
+            }
+            fetchAhead(from, position);
+        } else if (claims.isEmpty() && (streaming || direct == null)) {
+            streamUncached(at, block, buffer);
+            return;
+        }
         // The claim outlasts the write to the cache, so that another reader finds the block in one of the two.
         try (Claim claim = claims.remove(block.start())) {
             heldWasCached = claim == null && direct == null && fromCache(block.start(), block.length(), buffer);
@@ -132,6 +144,17 @@ public final class TieredRead implements AutoCloseable {
         }
     }
 
+    /** Reads the block from one request for the rest of the metachunk. A near target is as fast as the cache. */
+    private void streamUncached(Metachunk at, Block block, ByteBuffer buffer) throws ObjectStoreException {
+        streaming = true;
+        heldStart = block.start();
+        long until = Block.at(object, at, block.copy(), Math.min(end, at.offset() + at.length()) - 1).end();
+        lane.singleStream().measure(() -> {
+            readDirectly(at, until, buffer.clear().limit(block.length()));
+            return block.length();
+        });
+    }
+
     private boolean fromCache(long start, int length, ByteBuffer buffer) {
         heldStart = start;
         return cache.isPresent() && cache.get().read(start, buffer.clear().limit(length));
@@ -143,7 +166,8 @@ public final class TieredRead implements AutoCloseable {
             ReadAhead sequence = reads.sequenceOf(reader, object, range);
             fetching = new Fetching(sequence, sequence.add(object, range),
                     new Blocks(reads.directory(), object, position, end, List.of(at)),
-                    range.length() > Window.MAX_RANGE || sequence.isSequential());
+                    range.length() > Window.MAX_RANGE || sequence.isSequential(),
+                    reader == TieredReads.Reader.CLIENT && range.length() >= SingleStream.MIN_BYTES);
             delivered = position;
         }
         return fetching;
@@ -210,8 +234,7 @@ public final class TieredRead implements AutoCloseable {
             }
         } finally {
             if (buffer.hasRemaining() || heldStart + buffer.limit() == directEnd) {
-                direct.close();
-                direct = null;
+                closeDirect();
             }
         }
         buffer.flip();
@@ -225,13 +248,17 @@ public final class TieredRead implements AutoCloseable {
             fetching.sequence.unread(end - delivered);
             fetching = null;
         }
-        if (direct != null) {
-            direct.close();
-            direct = null;
-        }
+        closeDirect();
         if (held != null) {
             reads.buffers().give(held);
             held = null;
+        }
+    }
+
+    private void closeDirect() {
+        if (direct != null) {
+            direct.close();
+            direct = null;
         }
     }
 }

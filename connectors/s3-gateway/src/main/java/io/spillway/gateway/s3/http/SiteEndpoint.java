@@ -27,7 +27,7 @@ final class SiteEndpoint {
     private static final long GROWTH_OF_SITE_CALL = 16;
     /** A call is there as it came, opened, and read. */
     private static final long SITE_CALL_COPIES = 3;
-    /** More than other sites make at once: each paired namespace has four long polls, and up to 40 calls with object data. */
+    /** Allows every namespace four long polls and 40 calls with object data. Large servers share the rest. */
     private static final int SITE_CALLS = 32 + 48 * Namespaces.MAX;
     /** Holds a sealed piece of an object. */
     private static final int PIECE_BUFFER = (1 << 20) + (64 << 10);

@@ -1,0 +1,59 @@
+package io.spillway.line;
+
+import java.time.Duration;
+import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides whether a service is so near that one connection serves a long read as well as concurrent ranges, which cost
+ * more CPU. A stream is tried if the service answers quickly, and is given up when it falls behind. Thread-safe.
+ */
+public final class SingleStream {
+    /** A shorter read gains little, and is more likely to be repeated from the cache. */
+    public static final long MIN_BYTES = 64 << 20;
+
+    /** A public cloud, where the cache saves egress fees, takes longer to send its first byte. */
+    private static final long NEAR = Duration.ofMillis(10).toNanos();
+    /** The rate of ranges leaves out their verification and their copy to the cache, so this share is as good. */
+    private static final double REQUIRED_SHARE = 0.75;
+    /** A shorter delay may be a pause of this process. */
+    private static final long MAX_LAG = Duration.ofSeconds(1).toNanos();
+    private static final long RETRY_AFTER = Duration.ofMinutes(10).toNanos();
+
+    private final DoubleSupplier rateOfRanges;
+    private final LongSupplier nanos;
+    private boolean near;
+    private long lag;
+    private long givenUpAt;
+
+    SingleStream(DoubleSupplier rateOfRanges, LongSupplier nanos) {
+        this.rateOfRanges = rateOfRanges;
+        this.nanos = nanos;
+        givenUpAt = nanos.getAsLong() - RETRY_AFTER;
+    }
+
+    synchronized void noteResponseTime(long took) {
+        near |= took < NEAR;
+    }
+
+    public synchronized boolean isPreferred() {
+        return near && nanos.getAsLong() - givenUpAt >= RETRY_AFTER && rateOfRanges.getAsDouble() > 0;
+    }
+
+    /** Runs one read of a stream, which returns its number of bytes. Time that the client takes is not counted. */
+    public <X extends Throwable> void measure(ScopedValue.CallableOp<Integer, X> read) throws X {
+        long begun = nanos.getAsLong();
+        int bytes = read.call();
+        addLag(bytes, nanos.getAsLong() - begun);
+    }
+
+    private synchronized void addLag(int bytes, long took) {
+        double required = REQUIRED_SHARE * rateOfRanges.getAsDouble();
+        lag = Math.max(0, lag + took - (long) (bytes * 1e9 / required));
+        if (lag > MAX_LAG) {
+            lag = 0;
+            near = false;
+            givenUpAt = nanos.getAsLong();
+        }
+    }
+}
