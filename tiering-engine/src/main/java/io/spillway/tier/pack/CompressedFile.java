@@ -17,7 +17,7 @@ import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
 public final class CompressedFile {
     private static final byte[] MAGIC = {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd};
     /** Most of what is left of a metadata backup are random ids and digests, so higher levels gain little. */
-    private static final int LEVEL = 1;
+    private static final int LEVEL = 3;
     /** Space that stays free for the log and for deletes, which share the disk. */
     private static final long RESERVE = 256 << 20;
 

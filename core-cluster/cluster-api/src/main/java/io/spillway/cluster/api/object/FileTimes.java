@@ -35,10 +35,33 @@ public final class FileTimes {
         if (metadata.isEmpty()) {
             return Optional.empty();
         }
+        long millis = plainMillis(metadata.getOrDefault("mtime", ""));
+        if (millis >= 0 && millis < LATEST.toEpochMilli()) {
+            return Optional.of(Instant.ofEpochMilli(millis));
+        }
         return read(metadata, "mtime", FileTimes::secondsOrTimestamp)
                 .or(() -> read(metadata, "file-mtime", FileTimes::nanosOrMillis))
                 .or(() -> read(metadata, "s3cmd-attrs", FileTimes::attribute))
                 .or(() -> read(metadata, "mc-attrs", FileTimes::attribute));
+    }
+
+    /** Parses ten digits of seconds and any fraction, which nearly all files have. Returns -1 for any other text. */
+    private static long plainMillis(String text) {
+        int point = 10;
+        if (text.length() != point && (text.length() < point + 2 || text.charAt(point) != '.')) {
+            return -1;
+        }
+        long millis = 0;
+        for (int at = 0; at < Math.max(text.length(), point + 4); at++) {
+            int digit = at == point || at >= text.length() ? 0 : text.charAt(at) - '0';
+            if (digit < 0 || digit > 9) {
+                return -1;
+            }
+            if (at != point && at < point + 4) {
+                millis = 10 * millis + digit;
+            }
+        }
+        return millis;
     }
 
     private static Optional<Instant> read(Map<String, String> metadata, String name,

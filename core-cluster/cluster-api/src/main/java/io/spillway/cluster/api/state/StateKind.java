@@ -37,7 +37,7 @@ public enum StateKind {
             bucket("container", "tag", "lifecycle", "notification", "setting"),
             Secrecy.PLAIN, Restore.RESTORED, Site.WITH_BUCKET),
     BUCKET_WORK("open uploads and moves, garbage, undelete records and divergent writes",
-            bucket("upload", "part", "intent", "cohort", "garbage", "expired", "expiry", "brake", "review",
+            bucket("upload", "part", "intent", "cohort", "open_cohort", "garbage", "expired", "expiry", "brake", "review",
                     "divergent", "epoch", "stream", "late"),
             Secrecy.PLAIN, Restore.RESTORED, Site.LOCAL),
     HISTORY("history of overwrites and deletes, and the recovery point",

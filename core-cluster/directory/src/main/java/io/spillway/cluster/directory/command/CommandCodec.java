@@ -9,7 +9,6 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.Directory.OperationId;
-import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.Outcome;
 
 /** Operations and outcomes as bytes. The first byte is the format; a release reads those of all earlier releases. */
@@ -27,10 +26,10 @@ public final class CommandCodec {
     private CommandCodec() {}
 
     public static byte[] encode(Operation operation) {
-        byte[] body = operation.command() instanceof ObjectCommand.CommitObject commit
-                ? CommitCodec.encode(operation, commit)
-                : framed(Cbor.encode(new Body(operation.id(), operation.time(), operation.command(), operation.lag(),
-                        operation.ahead(), operation.origin())));
+        byte[] body = CommitCodec.encode(operation)
+                .orElseGet(() -> framed(
+                        Cbor.encode(new Body(operation.id(), operation.time(), operation.command(), operation.lag(),
+                                operation.ahead(), operation.origin()))));
         return operation.level() == FormatLevel.BASE
                 ? body
                 : ByteBuffer.allocate(2 + body.length).put(LEVELLED).put((byte) operation.level().number()).put(body)
@@ -47,7 +46,7 @@ public final class CommandCodec {
     }
 
     private static Operation decodeBody(byte[] bytes, int offset) {
-        if (bytes.length > offset && bytes[offset] == CommitCodec.FORMAT) {
+        if (bytes.length > offset && CommitCodec.decodes(bytes[offset])) {
             return CommitCodec.decode(bytes, offset);
         }
         Body body = Cbor.decode(content(bytes, offset), Body.class);
@@ -55,11 +54,15 @@ public final class CommandCodec {
     }
 
     public static byte[] encode(Outcome outcome) {
-        return framed(Cbor.encode(outcome, Outcome.class));
+        return outcome instanceof Outcome.Each each
+                ? CommitCodec.encode(each)
+                : framed(Cbor.encode(outcome, Outcome.class));
     }
 
     public static Outcome decodeOutcome(byte[] bytes) {
-        return Cbor.decode(content(bytes, 0), Outcome.class);
+        return bytes.length > 0 && bytes[0] == CommitCodec.EACH
+                ? CommitCodec.decodeEach(bytes)
+                : Cbor.decode(content(bytes, 0), Outcome.class);
     }
 
     private static byte[] framed(byte[] content) {
@@ -72,7 +75,8 @@ public final class CommandCodec {
     private static ByteBuffer content(byte[] bytes, int offset) {
         if (bytes.length == 0 || bytes[offset] != FORMAT) {
             throw new IllegalArgumentException("a command of format " + (bytes.length == 0 ? "none" : bytes[offset])
-                    + "; this release reads formats " + FORMAT + " and " + CommitCodec.FORMAT);
+                    + "; this release reads formats " + FORMAT + " and " + CommitCodec.FORMAT + " to "
+                    + CommitCodec.EACH);
         }
         return ByteBuffer.wrap(bytes, offset + 1, bytes.length - offset - 1);
     }

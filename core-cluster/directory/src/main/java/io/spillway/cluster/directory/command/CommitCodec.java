@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -28,20 +29,32 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.directory.BlockCrcs;
+import io.spillway.cluster.directory.Command;
+import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.ObjectHead;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.WriteId;
 
 /**
  * The command of every PUT, which most of the log is: its fields in the order of the records, without names. As a CBOR
- * map it would cost a small PUT several percent more.
+ * map it would cost a small PUT several percent more. Batches of imports and recalls are written likewise.
  */
 final class CommitCodec {
     static final byte FORMAT = 6;
+    private static final byte IMPORTS = 7;
+    private static final byte RECALLS = 8;
+    /** The format of {@link Outcome.Each}, which a bucket's file keeps for an hour. */
+    static final byte EACH = 9;
+    /** The condition of most imports is encoded once. */
+    private static final byte[] IF_ABSENT = Cbor.encode(WriteCondition.IF_ABSENT, WriteCondition.class);
     /** Bytes of a usual one without its inline bytes; more are found room for. */
     private static final int USUAL = 512;
     private static final HexFormat HEX = HexFormat.of();
@@ -57,28 +70,40 @@ final class CommitCodec {
         T read(DataInputStream in) throws IOException;
     }
 
-    static byte[] encode(Operation operation, CommitObject commit) {
-        int inline = commit.metachunks().stream()
-                .mapToInt(each -> each.location() instanceof Location.Inline(InlineBytes bytes) ? bytes.length() : 0)
-                .sum();
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL + inline);
+    /** Returns nothing if the operation's command is written as CBOR. */
+    static Optional<byte[]> encode(Operation operation) {
+        return switch (operation.command()) {
+            case CommitObject commit ->
+                Optional.of(encode(operation, FORMAT, size(commit.metachunks()), commit, CommitCodec::writeCommit));
+            case ObjectCommand.ImportObjects batch -> Optional.of(encode(operation, IMPORTS,
+                    batch.objects().stream().mapToInt(object -> size(object.commit().metachunks())).sum(), batch,
+                    CommitCodec::writeImports));
+            case TieringCommand.CommitRecalls batch -> Optional.of(encode(operation, RECALLS,
+                    batch.versions().stream().mapToInt(version -> size(List.of(version.metachunk()))).sum(), batch,
+                    CommitCodec::writeRecalls));
+            case Command _ -> Optional.empty();
+        };
+    }
+
+    private static int size(List<Metachunk> metachunks) {
+        int size = USUAL;
+        for (Metachunk each : metachunks) {
+            size += each.location() instanceof Location.Inline(InlineBytes bytes) ? bytes.length() : 0;
+        }
+        return size;
+    }
+
+    private static <C extends ContainerCommand> byte[] encode(Operation operation, byte format, int size, C command,
+            Writer<C> fields) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(size);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(FORMAT);
+            out.writeByte(format);
             out.write(HEX.parseHex(operation.id().value()));
-            Instant time = operation.time();
-            out.writeLong(time.getEpochSecond());
-            out.writeInt(time.getNano());
+            writeInstant(out, operation.time());
             out.writeLong(operation.lag().orElse(Duration.ZERO).toMillis());
             out.writeLong(operation.ahead().orElse(Duration.ZERO).toMillis());
-            out.write(HEX.parseHex(commit.container().value()));
-            out.write(HEX.parseHex(commit.write().value()));
-            out.write(HEX.parseHex(commit.version().value()));
-            writeHead(out, commit.head());
-            writeList(out, commit.metachunks(), CommitCodec::writeMetachunk);
-            writeBytes(out, commit.condition() instanceof WriteCondition.Always
-                    ? new byte[0]
-                    : Cbor.encode(commit.condition(), WriteCondition.class));
-            out.writeLong(commit.graces().remote().toMillis());
+            out.write(HEX.parseHex(command.container().value()));
+            fields.write(out, command);
             Origin origin = operation.origin().orElse(Origin.APPLIANCE);
             out.writeUTF(origin.by());
             out.writeByte(WAYS.indexOf(origin.way()));
@@ -93,23 +118,128 @@ final class CommitCodec {
         return bytes.toByteArray();
     }
 
+    static boolean decodes(byte format) {
+        return format == FORMAT || format == IMPORTS || format == RECALLS;
+    }
+
     static Operation decode(byte[] bytes, int offset) {
         try (DataInputStream in = new DataInputStream(
                 new ByteArrayInputStream(bytes, offset + 1, bytes.length - offset - 1))) {
             OperationId id = new OperationId(readId(in, 16));
-            Instant time = Instant.ofEpochSecond(in.readLong(), in.readInt());
+            Instant time = readInstant(in);
             Optional<Duration> lag = readDuration(in);
             Optional<Duration> ahead = readDuration(in);
-            return new Operation(id, time,
-                    new CommitObject(new ContainerRef(readId(in, 32)), new WriteId(readId(in, 16)),
-                            new VersionId(readId(in, 16)), readHead(in), readList(in, CommitCodec::readMetachunk),
-                            readCondition(readBytes(in)),
-                            new Graces(Duration.ofMillis(in.readLong()))),
-                    lag, ahead, Optional.of(new Origin(in.readUTF(), WAYS.get(in.readByte()), readRequest(in)))
+            var container = new ContainerRef(readId(in, 32));
+            Command command = switch (bytes[offset]) {
+                case IMPORTS -> readImports(in, container);
+                case RECALLS -> readRecalls(in, container);
+                default -> readCommit(in, container);
+            };
+            return new Operation(id, time, command, lag, ahead,
+                    Optional.of(new Origin(in.readUTF(), WAYS.get(in.readByte()), readRequest(in)))
                             .filter(origin -> !origin.equals(Origin.APPLIANCE)));
         } catch (IOException e) {
             throw new UncheckedIOException("these bytes are not a commit", e);
         }
+    }
+
+    static byte[] encode(Outcome.Each each) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL);
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeByte(EACH);
+            writeList(out, each.outcomes(), (_, outcome) -> {
+                out.writeBoolean(outcome instanceof Outcome.Written);
+                if (outcome instanceof Outcome.Written(var version, var modified, var publicId)) {
+                    out.write(HEX.parseHex(version.value()));
+                    out.writeLong(modified.toEpochMilli());
+                    writeOptional(out, publicId, (_, id) -> out.write(HEX.parseHex(id.value())));
+                } else {
+                    writeBytes(out, Cbor.encode(outcome, Outcome.class));
+                }
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot encode the outcome of a batch", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    static Outcome.Each decodeEach(byte[] bytes) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, 1, bytes.length - 1))) {
+            return new Outcome.Each(readList(in, _ -> in.readBoolean()
+                    ? new Outcome.Written(new VersionId(readId(in, 16)), Instant.ofEpochMilli(in.readLong()),
+                            readOptional(in, _ -> new VersionId(readId(in, 16))))
+                    : Cbor.decode(readBytes(in), Outcome.class)));
+        } catch (IOException e) {
+            throw new UncheckedIOException("these bytes are not the outcome of a batch", e);
+        }
+    }
+
+    private static void writeCommit(DataOutputStream out, CommitObject commit) throws IOException {
+        out.write(HEX.parseHex(commit.write().value()));
+        out.write(HEX.parseHex(commit.version().value()));
+        writeHead(out, commit.head());
+        writeList(out, commit.metachunks(), CommitCodec::writeMetachunk);
+        writeBytes(out, switch (commit.condition()) {
+            case WriteCondition.Always _ -> new byte[0];
+            case WriteCondition.IfAbsent _ -> IF_ABSENT;
+            case WriteCondition other -> Cbor.encode(other, WriteCondition.class);
+        });
+        out.writeLong(commit.graces().remote().toMillis());
+    }
+
+    private static CommitObject readCommit(DataInputStream in, ContainerRef container) throws IOException {
+        return new CommitObject(container, new WriteId(readId(in, 16)), new VersionId(readId(in, 16)), readHead(in),
+                readList(in, CommitCodec::readMetachunk), readCondition(readBytes(in)),
+                new Graces(Duration.ofMillis(in.readLong())));
+    }
+
+    private static void writeImports(DataOutputStream out, ObjectCommand.ImportObjects batch) throws IOException {
+        writeList(out, batch.objects(), (_, object) -> {
+            writeCommit(out, object.commit());
+            writeInstant(out, object.modified());
+            writeOptional(out, object.lastRead(), CommitCodec::writeInstant);
+        });
+    }
+
+    private static Command readImports(DataInputStream in, ContainerRef container) throws IOException {
+        return new ObjectCommand.ImportObjects(container, readList(in, _ -> new ObjectCommand.ImportObject(
+                readCommit(in, container), readInstant(in), readOptional(in, CommitCodec::readInstant))));
+    }
+
+    private static void writeRecalls(DataOutputStream out, TieringCommand.CommitRecalls batch) throws IOException {
+        writeList(out, batch.versions(), (_, version) -> {
+            out.write(HEX.parseHex(version.intent().value()));
+            out.write(HEX.parseHex(version.write().value()));
+            writeMetachunk(out, version.metachunk());
+        });
+        out.writeLong(batch.graces().remote().toMillis());
+    }
+
+    private static Command readRecalls(DataInputStream in, ContainerRef container) throws IOException {
+        return new TieringCommand.CommitRecalls(container, readList(in, _ -> new TieringCommand.RecalledVersion(
+                new IntentId(readId(in, 16)), new WriteId(readId(in, 16)), readMetachunk(in))),
+                new Graces(Duration.ofMillis(in.readLong())));
+    }
+
+    private static void writeInstant(DataOutputStream out, Instant instant) throws IOException {
+        out.writeLong(instant.getEpochSecond());
+        out.writeInt(instant.getNano());
+    }
+
+    private static Instant readInstant(DataInputStream in) throws IOException {
+        return Instant.ofEpochSecond(in.readLong(), in.readInt());
+    }
+
+    private static <T> void writeOptional(DataOutputStream out, Optional<T> value, Writer<T> writer)
+            throws IOException {
+        out.writeBoolean(value.isPresent());
+        if (value.isPresent()) {
+            writer.write(out, value.get());
+        }
+    }
+
+    private static <T> Optional<T> readOptional(DataInputStream in, Reader<T> reader) throws IOException {
+        return in.readBoolean() ? Optional.of(reader.read(in)) : Optional.empty();
     }
 
     private static Optional<Origin.Request> readRequest(DataInputStream in) throws IOException {
@@ -169,6 +299,9 @@ final class CommitCodec {
     }
 
     private static WriteCondition readCondition(byte[] bytes) {
+        if (Arrays.equals(bytes, IF_ABSENT)) {
+            return WriteCondition.IF_ABSENT;
+        }
         return bytes.length == 0 ? WriteCondition.ALWAYS : Cbor.decode(bytes, WriteCondition.class);
     }
 

@@ -8,19 +8,25 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cohorts that one command or one read meets. Each is read once, and written once when this is closed, however many of its
+ * The cohorts that one command or one read meets. Each is read once, and written once by {@link #store}, however many of its
  * intents are touched. So only one of these may change a file at a time.
  */
-final class Cohorts implements AutoCloseable {
+final class Cohorts {
+    /** Lists the cohorts of open intents, so that progress reports skip the cohorts of all the packs of an archive. */
+    static final List<String> OPEN_SCHEMA = List.of("CREATE TABLE open_cohort (id INTEGER PRIMARY KEY) STRICT",
+            "INSERT INTO open_cohort SELECT DISTINCT cohort FROM intent WHERE open = 1");
+
     private static final String SELECT = "SELECT id, course, intents, bytes, crc FROM cohort ";
 
     private final Database file;
@@ -34,6 +40,15 @@ final class Cohorts implements AutoCloseable {
 
     static List<Cohort> behind(Database file, long number, int limit) {
         return file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", Cohorts::read, number, limit);
+    }
+
+    /** Returns cohorts of open intents, or all cohorts in a file that is not at level 26 yet. */
+    static List<Cohort> open(Database file, long after, int limit) {
+        return file.hasTable("open_cohort")
+                ? file.all(
+                        SELECT + "WHERE id IN (SELECT id FROM open_cohort WHERE id>? ORDER BY id LIMIT ?) ORDER BY id",
+                        Cohorts::read, after, limit)
+                : behind(file, after, limit);
     }
 
     private static Cohort read(Row row) throws SQLException {
@@ -78,9 +93,13 @@ final class Cohorts implements AutoCloseable {
                 was.bytes() + intents * intent.generation().length()));
     }
 
-    @Override
-    public void close() {
+    void store(FormatLevel level) {
         for (Cohort cohort : changed.values()) {
+            if (level.isAtLeast(FormatLevel.V26) && cohort.course().state() instanceof TransitionState.Open) {
+                file.update(cohort.intents() == 0
+                        ? "DELETE FROM open_cohort WHERE id=?"
+                        : "INSERT OR IGNORE INTO open_cohort VALUES (?)", cohort.number());
+            }
             if (cohort.intents() == 0) {
                 file.update("DELETE FROM cohort WHERE id=?", cohort.number());
             } else {

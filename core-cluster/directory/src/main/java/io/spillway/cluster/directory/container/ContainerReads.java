@@ -201,6 +201,8 @@ public interface ContainerReads extends HistoryReads {
 
     List<Cohort> cohorts(long after, int limit);
 
+    List<Cohort> openCohorts(long after, int limit);
+
     List<Intent> openIntents(Optional<IntentId> after, int limit);
 
     /** Nodes of format 25 do not answer this query, so only a member of the bucket's group may make it. */

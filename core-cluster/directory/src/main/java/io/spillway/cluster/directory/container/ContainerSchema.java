@@ -197,8 +197,8 @@ final class ContainerSchema {
     }
 
     private static List<String> level26() {
-        return Stream.concat(Stream.of(HistoryNotes.SCHEMA, IntentTable.OPEN_BY_ID), BackupJournal
-                .stop("heat", "history", "history_activity", "history_batch", "protection", "unprotected").stream())
-                .toList();
+        return Stream.of(List.of(HistoryNotes.SCHEMA, IntentTable.OPEN_BY_ID), Cohorts.OPEN_SCHEMA,
+                BackupJournal.stop("heat", "history", "history_activity", "history_batch", "protection", "unprotected"))
+                .flatMap(List::stream).toList();
     }
 }

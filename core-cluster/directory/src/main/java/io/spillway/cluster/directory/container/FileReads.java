@@ -403,6 +403,11 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     }
 
     @Override
+    public List<Cohort> openCohorts(long after, int limit) {
+        return Cohorts.open(file, after, limit);
+    }
+
+    @Override
     public List<Cohort> cohorts(long after, int limit) {
         return Cohorts.behind(file, after, limit);
     }

@@ -195,7 +195,7 @@ final class IntentTable {
             if (!ended.isEmpty()) {
                 deletePredecessors();
             }
-            cohorts.close();
+            cohorts.store(tx.header().level);
         }
     }
 

@@ -193,17 +193,24 @@ public final class LoggedFile implements AutoCloseable {
      * it unused. What is left to do is done by the next calls. Without room on the disk to do it in, nothing is done.
      */
     public void shrink() {
-        shrinking = true;
-        for (int step = 0; step < SHRINKING_STEPS && shrinking; step++) {
-            shrinking = write(LoggedFile::giveBackPages);
+        for (int step = 0; step < SHRINKING_STEPS; step++) {
+            boolean wasShrinking = shrinking;
+            shrinking = write(database -> giveBackPages(database, wasShrinking));
+            if (!shrinking) {
+                if (wasShrinking) {
+                    // Only a checkpoint shortens the file, and an idle file would wait long for one.
+                    checkpoint();
+                }
+                return;
+            }
         }
     }
 
-    /** Whether it gave any: a file that was made without auto_vacuum has none to give, however empty it is. */
-    private static boolean giveBackPages(Database database) {
+    /** Returns whether it gave any back. Once begun, it goes on to the last one; a file without auto_vacuum gives none. */
+    private static boolean giveBackPages(Database database, boolean begun) {
         long free = freePages(database);
         long all = database.one("PRAGMA page_count", row -> row.number(1)).orElse(0L);
-        if (free <= KEPT_FREE_PAGES || free <= all / 4) {
+        if (free <= (begun ? 0 : Math.max(KEPT_FREE_PAGES, all / 8))) {
             return false;
         }
         try {

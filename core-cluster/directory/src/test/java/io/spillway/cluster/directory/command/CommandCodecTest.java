@@ -151,6 +151,18 @@ class CommandCodecTest {
     }
 
     @Test
+    void batchesReadBackEqual() {
+        ObjectCommand.CommitObject commit = commit(new Location.Local(List.of(REPLICA)));
+        assertReadsBack(new ObjectCommand.ImportObjects(CONTAINER,
+                List.of(new ObjectCommand.ImportObject(commit, NOW, Optional.of(Instant.MAX)))));
+        assertReadsBack(new TieringCommand.CommitRecalls(CONTAINER, List.of(new TieringCommand.RecalledVersion(
+                new IntentId("77".repeat(16)), commit.write(), commit.metachunks().getFirst())), commit.graces()));
+        Outcome each = new Outcome.Each(List.of(new Outcome.Refused(new Refusal.ConditionFailed()),
+                new Outcome.Written(VERSION, Instant.ofEpochMilli(5), Optional.of(VersionId.NULL))));
+        assertThat(CommandCodec.decodeOutcome(CommandCodec.encode(each))).isEqualTo(each);
+    }
+
+    @Test
     void anyCommitReadsBackEqual() {
         for (long seed = 0; seed < 2000; seed++) {
             Random random = new Random(seed);

@@ -69,17 +69,17 @@ class BatchCommandsTest {
     void eachStepOfAThousandObjectsTakesFewStatements() {
         List<CommitObject> objects = bucket.objects("a", 1024);
         within(160, () -> bucket.importAll(objects));
-        List<IntentId> planned = within(70, () -> bucket.plan(objects, TIER));
+        List<IntentId> planned = within(80, () -> bucket.plan(objects, TIER));
         within(25, () -> bucket.file
                 .read(reads -> reads.candidates(objects.stream().map(object -> object.head().key()).toList())));
-        within(140, () -> bucket.commit(planned, "pack"));
-        assertThat(within(210, () -> bucket.release(planned, "pack"))).hasSize(1024);
+        within(150, () -> bucket.commit(planned, "pack"));
+        assertThat(within(220, () -> bucket.release(planned, "pack"))).hasSize(1024);
         within(50, bucket::collect);
         within(50, () -> bucket
                 .apply(new TieringCommand.Stay(REF, objects.stream().map(BatchedBucket::generation).toList(), NOW)));
-        var fetched = within(70, () -> bucket.fetch(objects));
+        var fetched = within(80, () -> bucket.fetch(objects));
         within(20, () -> locations(bucket.file, objects));
-        assertThat(within(310, () -> bucket.recall(fetched))).hasSize(1024);
+        assertThat(within(320, () -> bucket.recall(fetched))).hasSize(1024);
     }
 
     private static <T> T within(long statements, Supplier<T> step) {
@@ -112,7 +112,7 @@ class BatchCommandsTest {
                     assertThat(rows(bucket, table.name())).as(table.name()).isEqualTo(rows(single, table.name()));
                 }
             }
-            String journal = "SELECT tbl||quote(k1)||quote(k2) FROM journal WHERE tbl<>'history_note' ORDER BY 1";
+            String journal = "SELECT tbl||quote(k1)||quote(k2) FROM journal WHERE tbl NOT IN ('history_note','open_cohort') ORDER BY 1";
             assertThat(texts(bucket, journal)).isEqualTo(texts(single, journal));
         }
     }

@@ -51,8 +51,8 @@ class LoggedFileTest {
                 file.shrink();
             }
             assertThat(file.wantsFlush()).isFalse();
+            assertThat(Files.size(path)).as("while it is open").isLessThan(full / 7);
         }
-        assertThat(Files.size(path)).isLessThan(full / 2);
         try (Database database = Database.open(path, FORMAT)) {
             database.requireIntegrity();
             assertThat(database.one("SELECT count(*) FROM kept WHERE length(bytes)=4096", row -> row.integer(1)))

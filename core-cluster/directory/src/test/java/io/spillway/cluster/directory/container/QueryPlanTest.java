@@ -1,0 +1,163 @@
+package io.spillway.cluster.directory.container;
+
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.StringEntry;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.directory.ObjectCommand;
+import io.spillway.cluster.directory.ObjectCommand.CommitObject;
+import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.sqlite.Database;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.ProgressHandler;
+
+import static io.spillway.cluster.directory.container.BatchedBucket.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The cost of a bucket's statements follows the work, not the size of the archive. */
+class QueryPlanTest {
+    /** These tables have a few rows, whatever the bucket holds. */
+    private static final Set<String> SMALL = Set.of("container", "tag", "lifecycle", "brake", "review", "epoch",
+            "stream",
+            "follower", "carried", "notification", "setting", "handoff", "fill", "holding", "protection",
+            "sqlite_schema", "CONSTANT");
+    /** A step of a plan that reads a table or an index, from its start or from some key, without an end. */
+    private static final Pattern WALK = Pattern
+            .compile("SCAN ([a-zA-Z]\\w*)(?!\\w| VIRTUAL).*|SEARCH (\\w+) [^=<>]*[<>][^<>]*");
+
+    @TempDir
+    Path folder;
+
+    /** A new walk must be reviewed: it needs a bound, or a caller that is meant to read the whole bucket. */
+    @Test
+    void onlyReviewedStatementsWalkATable() throws Exception {
+        try (var bucket = new BatchedBucket(folder.resolve("bucket.db"), FormatLevel.V26);
+                Database file = bucket.file.logged().connect()) {
+            moveAndRecall(bucket);
+            Set<String> statements = constantStatements();
+            for (Database used : connections(bucket)) {
+                ((Map<?, ?>) field(used, "prepared")).keySet().forEach(sql -> statements.add((String) sql));
+            }
+            Set<String> walks = new TreeSet<>();
+            int explained = 0;
+            for (String sql : statements) {
+                List<String> plan = plan(file, sql);
+                explained += plan.isEmpty() ? 0 : 1;
+                for (String step : plan) {
+                    Matcher walk = WALK.matcher(step);
+                    if (walk.matches() && !SMALL.contains(Objects.requireNonNullElse(walk.group(1), walk.group(2)))) {
+                        walks.add(sql.strip().replaceAll("\\s+", " ").replaceFirst("^SELECT [\\w., *]+? FROM ", "")
+                                + " -- " + step);
+                    }
+                }
+            }
+            Path found = Files.write(Path.of("target", "table-walks.txt"), walks);
+            assertThat(explained).isGreaterThan(200);
+            assertThat(found).hasSameTextualContentAs(Path.of("src", "test", "resources", "table-walks.txt"));
+        }
+    }
+
+    @Test
+    void aMoveAndARecallTakeNoMoreStepsBesideAnArchive() throws Exception {
+        assertThat(steps(40)).isLessThan(steps(0) * 102 / 100);
+    }
+
+    /** Counts instructions of SQLite's virtual machine. Any walk over the archive takes several for each row. */
+    private long steps(int archivedPacks) throws Exception {
+        try (var bucket = new BatchedBucket(folder.resolve(archivedPacks + ".db"), FormatLevel.V26)) {
+            for (int pack = 0; pack < archivedPacks; pack++) {
+                bucket.tiered((pack % 2 == 0 ? "a" : "z") + pack + "/", 32);
+            }
+            var steps = new AtomicLong();
+            for (Database used : connections(bucket)) {
+                ProgressHandler.setHandler((Connection) field(used, "connection"), 1, new ProgressHandler() {
+                    @Override
+                    protected int progress() {
+                        steps.incrementAndGet();
+                        return 0;
+                    }
+                });
+            }
+            moveAndRecall(bucket);
+            return steps.get();
+        }
+    }
+
+    private static void moveAndRecall(BatchedBucket bucket) {
+        List<CommitObject> objects = bucket.tiered("m", 10);
+        var fetched = bucket.fetch(objects);
+        bucket.file.read(reads -> {
+            assertThat(reads.openIntents(Optional.empty(), 100)).hasSize(10);
+            assertThat(reads.dueIntents(Optional.empty(), 100, NOW).intents()).hasSize(10);
+            assertThat(reads.openCohorts(0, 100)).map(Cohort::intents).containsExactly(10L);
+            assertThat(reads.candidates(objects.stream().map(object -> object.head().key()).toList()))
+                    .allMatch(Optional::isPresent);
+            return reads.only(objects.stream().map(CommitObject::version).toList());
+        });
+        assertThat(bucket.recall(fetched)).hasSize(10);
+        bucket.apply(new ObjectCommand.AbandonWrite(BatchedBucket.REF, WriteId.of(bucket.writes.version())));
+    }
+
+    /** One thread always gets the same reader. */
+    private static List<Database> connections(BatchedBucket bucket) {
+        return List.of(bucket.file.logged().write(writer -> writer), bucket.file.logged().read(reader -> reader));
+    }
+
+    private static Object field(Database database, String name) throws ReflectiveOperationException {
+        Field field = Database.class.getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(database);
+    }
+
+    /** Finds the statements among the string constants of this package's classes. */
+    private static Set<String> constantStatements() throws IOException {
+        Set<String> statements = new TreeSet<>();
+        try (var classes = Files.newDirectoryStream(
+                Path.of("target", "classes", ContainerFile.class.getPackageName().replace('.', '/')))) {
+            for (Path type : classes) {
+                for (var entry : ClassFile.of().parse(type).constantPool()) {
+                    // A constant that ends with a space is the beginning of several statements.
+                    if (entry instanceof StringEntry text
+                            && text.stringValue().matches("(?s)(SELECT|UPDATE|DELETE|INSERT|REPLACE|WITH) .*\\S")) {
+                        statements.add(text.stringValue().replaceFirst(" IN$", " IN (?,?)"));
+                    }
+                }
+            }
+        }
+        return statements;
+    }
+
+    /** Returns nothing for a fragment, or for a statement about the temporary tables of a backup. */
+    private static List<String> plan(Database file, String sql) throws ReflectiveOperationException {
+        List<String> steps = new ArrayList<>();
+        try (Statement statement = ((Connection) field(file, "connection")).createStatement();
+                ResultSet rows = statement.executeQuery("EXPLAIN QUERY PLAN " + sql)) {
+            while (rows.next()) {
+                steps.add(rows.getString("detail"));
+            }
+            return steps;
+        } catch (SQLException _) {
+            return List.of();
+        }
+    }
+}
