@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.ContainerName;
@@ -110,7 +111,8 @@ public final class BulkCommit {
                     VersionTable.narrow(database, commit.head().key(), null), commit.graces());
         }
         List<byte[]> blocks = commit.metachunks().stream().map(each -> each.blocks().bytes()).toList();
-        var _ = VersionTable.insert(tx, version, commit.head(), ObjectCommands.digest(blocks), blocks.size());
+        var _ = VersionTable.insert(tx, version, commit.head(), ObjectCommands.digest(blocks), blocks.size(),
+                Optional.empty());
         // The version's stamp is the number of the change that comes with it.
         header.lastChange++;
     }

@@ -35,6 +35,8 @@ final class HistoryBatches {
     private static final long OPEN_FOR = Duration.ofMinutes(1).toMillis();
     private static final long RETRY = Duration.ofMinutes(10).toMillis();
     private static final int PURGED_AT_ONCE = 500;
+    /** The time up to which a purge of the primary site has yet to end batches here. */
+    private static final HistoryNotes<Long> PURGING = new HistoryNotes<>("purging", Long.class);
 
     private HistoryBatches() {}
 
@@ -127,6 +129,7 @@ final class HistoryBatches {
         long keep = protection.keepAt(tx.passed());
         Optional<Batch> found = find(tx, id).or(() -> keep > 0 ? adopt(tx, id, protection.since()) : Optional.empty());
         if (found.isEmpty()) {
+            continuePurge(tx, 1);
             return false;
         }
         Batch batch = found.get();
@@ -176,8 +179,21 @@ final class HistoryBatches {
         return new Outcome.Moved(ended + HistoryLog.trim(tx));
     }
 
+    /** Begins a purge that the primary site has made. The removal of each ended batch then ends another one. */
+    static void purgeReplica(Transaction tx, long before) {
+        PURGING.put(tx, 0, Math.max(before, PURGING.find(tx.file(), 0).orElse(before)));
+        continuePurge(tx, PURGED_AT_ONCE);
+    }
+
+    private static void continuePurge(Transaction tx, int batches) {
+        if (HistoryNotes.exist(tx)
+                && PURGING.find(tx.file(), 0).filter(before -> endBefore(tx, before, batches) < batches).isPresent()) {
+            PURGING.removeFrom(tx, 0);
+        }
+    }
+
     /** Hands the batches up to a time to the collector, and returns their number. */
-    static int endBefore(Transaction tx, long before, int limit) {
+    private static int endBefore(Transaction tx, long before, int limit) {
         ProtectionRow.of(tx).since(before).store(tx);
         List<Long> ended = tx.file().all("SELECT id FROM history_batch WHERE last<=? ORDER BY id LIMIT ?",
                 row -> row.number(1), before, limit);

@@ -4,10 +4,8 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 import io.spillway.cluster.api.access.Acl;
@@ -45,11 +43,11 @@ final class ObjectCommands {
         Optional<VersionRow> current = command.condition() instanceof WriteCondition.Always
                 ? VersionTable.narrow(tx.file(), command.head().key(), null)
                 : current(tx, command.head().key());
-        return commit(tx, command, state, current);
+        return commit(tx, command, state, current, Optional.empty());
     }
 
     private static Outcome commit(Transaction tx, CommitObject command, WriteState state,
-            Optional<VersionRow> current) {
+            Optional<VersionRow> current, Optional<Instant> lastRead) {
         if (!holds(command.condition(), current)) {
             return new Outcome.Refused(unmet(current));
         }
@@ -80,7 +78,7 @@ final class ObjectCommands {
         List<byte[]> blocks = staged
                 ? MetachunkTable.blocks(tx.file(), version)
                 : command.metachunks().stream().map(each -> each.blocks().bytes()).toList();
-        putCurrent(tx, version, command.head(), blocks, current, command.graces());
+        putCurrent(tx, version, command.head(), blocks, current, command.graces(), lastRead);
         return new Outcome.Written(command.version(), tx.date(), tx.publicId(command.version()));
     }
 
@@ -92,8 +90,14 @@ final class ObjectCommands {
      */
     static void putCurrent(Transaction tx, byte[] version, ObjectHead head, List<byte[]> blocks,
             Optional<VersionRow> former, Graces graces) {
+        putCurrent(tx, version, head, blocks, former, graces, Optional.empty());
+    }
+
+    private static void putCurrent(Transaction tx, byte[] version, ObjectHead head, List<byte[]> blocks,
+            Optional<VersionRow> former, Graces graces, Optional<Instant> lastRead) {
         FormerTable.makeWay(tx, head.key(), former, graces);
-        tx.record(Change.Kind.PUT, VersionTable.insert(tx, version, head, digest(blocks), blocks.size()), former);
+        tx.record(Change.Kind.PUT, VersionTable.insert(tx, version, head, digest(blocks), blocks.size(), lastRead),
+                former);
     }
 
     static byte[] digest(List<byte[]> blocks) {
@@ -177,24 +181,16 @@ final class ObjectCommands {
         var writes = WriteTable.states(tx.file(),
                 command.objects().stream().map(object -> object.commit().write()).toList());
         List<Outcome> outcomes = new ArrayList<>();
-        Map<ObjectKey, Instant> reads = new LinkedHashMap<>();
         for (ObjectCommand.ImportObject object : command.objects()) {
             CommitObject commit = object.commit();
             WriteState state = writes.getOrDefault(commit.write(), WriteState.UNKNOWN);
             if (state == WriteState.UNKNOWN && Extent.of(commit.metachunks()).isWhole(commit.head().storedSize())) {
                 outcomes.add(commit(tx.importing(object.modified()), commit, state,
-                        Optional.ofNullable(current.get(commit.head().key()))));
+                        Optional.ofNullable(current.get(commit.head().key())), object.lastRead()));
             } else {
                 outcomes.add(new Outcome.Refused(WriteTable.refuseCommit(state)
                         .orElse(new Refusal.WriteMismatch("an object of a batch must bring all its metachunks"))));
             }
-            if (outcomes.getLast() instanceof Outcome.Written) {
-                object.lastRead().ifPresent(read -> reads.put(commit.head().key(), read));
-            }
-        }
-        for (VersionRow made : VersionTable.narrow(tx.file(), List.copyOf(reads.keySet()))) {
-            long read = Objects.requireNonNull(reads.get(made.key())).toEpochMilli();
-            made.readAt(tx, Math.max(read, made.created())).update(tx);
         }
         return new Outcome.Each(outcomes);
     }

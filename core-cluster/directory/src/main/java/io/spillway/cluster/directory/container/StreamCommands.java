@@ -125,7 +125,7 @@ final class StreamCommands {
         section.stretch().ifPresent(stretch -> removeOthers(section, stretch));
         settle();
         history.flatMap(SectionHistory::purgedBefore)
-                .ifPresent(before -> HistoryBatches.endBefore(tx, before, Integer.MAX_VALUE));
+                .ifPresent(before -> HistoryBatches.purgeReplica(tx, before));
         boolean mends = stream.whole() && section.stretch().flatMap(Stretch::after).isPresent();
         boolean whole = mends
                 || section.stretch().map(stretch -> stretch.last().isEmpty()).orElse(stream.whole());

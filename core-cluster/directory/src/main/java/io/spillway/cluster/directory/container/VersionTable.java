@@ -233,7 +233,8 @@ final class VersionTable {
                 version, limit);
     }
 
-    static VersionRow insert(Transaction tx, byte[] version, ObjectHead head, byte[] digest, int metachunks) {
+    static VersionRow insert(Transaction tx, byte[] version, ObjectHead head, byte[] digest, int metachunks,
+            Optional<Instant> lastRead) {
         VersionLock lock = VersionLock.ofNew(tx, head.lock());
         int attributes = storeExtras(tx, version,
                 new Extras(head.attributes(), head.checksums(), head.partSizes()));
@@ -247,6 +248,9 @@ final class VersionTable {
                         tx.header().versioning == Versioning.ENABLED, date, attributes, Placement.LOCAL, null, null,
                         lock, head.tags()),
                 Shelf.CURRENT);
+        if (lastRead.isPresent()) {
+            row = row.readAt(tx, Math.max(lastRead.get().toEpochMilli(), date));
+        }
         row.insertNew(tx);
         FileTimeTable.insert(tx, row, head.attributes().metadata());
         return row;

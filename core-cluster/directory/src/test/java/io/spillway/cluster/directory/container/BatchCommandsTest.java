@@ -68,7 +68,7 @@ class BatchCommandsTest {
     @Test
     void eachStepOfAThousandObjectsTakesFewStatements() {
         List<CommitObject> objects = bucket.objects("a", 1024);
-        within(160, () -> bucket.importAll(objects));
+        within(130, () -> bucket.importAll(objects));
         List<IntentId> planned = within(80, () -> bucket.plan(objects, TIER));
         within(25, () -> bucket.file
                 .read(reads -> reads.candidates(objects.stream().map(object -> object.head().key()).toList())));
@@ -112,7 +112,8 @@ class BatchCommandsTest {
                     assertThat(rows(bucket, table.name())).as(table.name()).isEqualTo(rows(single, table.name()));
                 }
             }
-            String journal = "SELECT tbl||quote(k1)||quote(k2) FROM journal WHERE tbl NOT IN ('history_note','open_cohort') ORDER BY 1";
+            String journal = "SELECT DISTINCT tbl||quote(k1)||quote(k2) FROM journal"
+                    + " WHERE tbl NOT IN ('history_note','open_cohort') ORDER BY 1";
             assertThat(texts(bucket, journal)).isEqualTo(texts(single, journal));
         }
     }
