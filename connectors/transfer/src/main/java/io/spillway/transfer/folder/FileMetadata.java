@@ -33,20 +33,16 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
         String mode = Integer.toOctalString(file.mode());
         String uid = Integer.toUnsignedString(file.uid());
         String gid = Integer.toUnsignedString(file.gid());
-        return Map.of("mtime", mtime(file),
-                "atime", file.accessed().toString(), "mode", mode, "uid", uid, "gid", gid,
-                "file-mtime", seconds(file.modified()).unscaledValue() + "ns",
-                "file-atime", seconds(file.accessed()).unscaledValue() + "ns",
+        return Map.of("mtime", TimeNotation.formatSeconds(file.modified()),
+                "atime", TimeNotation.formatIso(file.accessed()), "mode", mode, "uid", uid, "gid", gid,
+                "file-mtime", TimeNotation.formatNanos(file.modified()),
+                "file-atime", TimeNotation.formatNanos(file.accessed()),
                 "file-permissions", mode, "file-owner", uid, "file-group", gid);
-    }
-
-    private static String mtime(FileStatus file) {
-        return seconds(file.modified()).stripTrailingZeros().toPlainString();
     }
 
     /** Whether {@link #write} made this metadata of the file as it is now. It saves parsing for the usual object. */
     static boolean isWrittenOf(Map<String, String> metadata, FileStatus file) {
-        return mtime(file).equals(metadata.get("mtime"))
+        return TimeNotation.formatSeconds(file.modified()).equals(metadata.get("mtime"))
                 && Integer.toOctalString(file.mode()).equals(metadata.get("file-permissions"))
                 && Integer.toUnsignedString(file.uid()).equals(metadata.get("file-owner"))
                 && Integer.toUnsignedString(file.gid()).equals(metadata.get("file-group"));
@@ -79,6 +75,18 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
 
     /** @param folder whether the key ends in a slash */
     public static FileMetadata read(Map<String, String> metadata, boolean folder) {
+        Map<String, String> all = metadata.containsKey("mc-attrs") || metadata.containsKey("s3cmd-attrs")
+                ? unpack(metadata)
+                : metadata;
+        return new FileMetadata(
+                parse(all, "file-permissions", text -> Integer.parseUnsignedInt(text, 8))
+                        .or(() -> folder ? s3fsFolderMode(all) : Optional.empty())
+                        .or(() -> mode(all, 8, folder)).or(() -> mode(all, 10, folder)),
+                id(all, "file-owner", "uid"), id(all, "file-group", "gid"), time(all, "mtime"), time(all, "atime"));
+    }
+
+    /** Adds the pairs that mc and s3cmd pack into one value. */
+    private static Map<String, String> unpack(Map<String, String> metadata) {
         Map<String, String> all = new HashMap<>();
         for (String pair : (metadata.getOrDefault("mc-attrs", "") + "/" + metadata.getOrDefault("s3cmd-attrs", ""))
                 .split("/", -1)) {
@@ -88,11 +96,7 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
             }
         }
         all.putAll(metadata);
-        return new FileMetadata(
-                parse(all, "file-permissions", text -> Integer.parseUnsignedInt(text, 8))
-                        .or(() -> folder ? s3fsFolderMode(all) : Optional.empty())
-                        .or(() -> mode(all, 8, folder)).or(() -> mode(all, 10, folder)),
-                id(all, "file-owner", "uid"), id(all, "file-group", "gid"), time(all, "mtime"), time(all, "atime"));
+        return all;
     }
 
     /** rclone writes the mode in octal, s3fs and s3cmd in decimal. Only the right base gives a type that fits the key. */
@@ -126,6 +130,10 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
     }
 
     private static Instant instant(String text) {
+        Optional<Instant> usual = TimeNotation.parseUsual(text);
+        if (usual.isPresent()) {
+            return usual.get();
+        }
         // mc writes a count of nanoseconds behind a '#'.
         int hash = text.indexOf('#');
         if (hash > 0) {

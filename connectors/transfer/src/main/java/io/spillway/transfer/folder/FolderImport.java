@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +63,7 @@ public final class FolderImport implements Transfer {
     private final BucketWriter writer;
     private final Forecast forecast;
     private final Throttle throttle;
+    private final boolean rulesReadMetadata;
     private volatile boolean sawReads;
 
     public FolderImport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
@@ -75,6 +75,7 @@ public final class FolderImport implements Transfer {
         this.writer = writer;
         this.forecast = forecast;
         this.throttle = throttle;
+        rulesReadMetadata = !forecast.needsOnlyListing();
     }
 
     @Override
@@ -179,8 +180,9 @@ public final class FolderImport implements Transfer {
 
     /** Folders and links have none, because every walk reads them. */
     private Optional<Instant> lastRead(FileStatus file) {
-        return Optional.of(Collections.min(List.of(file.accessed(), forecast.clock().instant())))
-                .filter(read -> file.type() == FileStatus.FILE && read.isAfter(file.modified()));
+        Instant now = forecast.clock().instant();
+        Instant read = file.accessed().isAfter(now) ? now : file.accessed();
+        return file.type() == FileStatus.FILE && read.isAfter(file.modified()) ? Optional.of(read) : Optional.empty();
     }
 
     /** Whether the access time stems from the import that wrote the object. Only root and the owner read without a trace. */
@@ -470,13 +472,16 @@ public final class FolderImport implements Transfer {
         }
 
         private ObjectAttributes attributes(FileStatus file, SourceFile source) {
-            Map<String, String> metadata = new HashMap<>(FileMetadata.write(file));
-            metadata.putAll(source.metadata());
+            Map<String, String> metadata = FileMetadata.write(file);
+            if (!source.metadata().isEmpty()) {
+                metadata = new HashMap<>(metadata);
+                metadata.putAll(source.metadata());
+            }
             return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)), metadata);
         }
 
         private Facts facts(FileStatus file) {
-            return bucket.facts(key, FileMetadata.write(file)).withSize(file.length()).withCreated(lastModified(file))
+            return bucket.facts(key, rulesReadMetadata ? FileMetadata.write(file) : Map.of()).withSize(file.length()).withCreated(lastModified(file))
                     .withTags(Map.of())
                     .withLastRead(lastRead(file).orElse(lastModified(file)))
                     .withLockedUntil(forecast.locks().expected(ObjectLock.NONE, lastModified(file)).until());

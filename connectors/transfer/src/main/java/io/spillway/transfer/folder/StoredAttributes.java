@@ -32,7 +32,9 @@ public final class StoredAttributes {
     /** By their full names. A malformed one counts as absent. */
     public static SortedMap<String, byte[]> read(Map<String, String> metadata) {
         SortedMap<String, byte[]> all = new TreeMap<>();
-        ofS3fs(metadata).forEach(pair -> put(all, pair.group(1), pair.group(2)));
+        if (metadata.containsKey(S3FS)) {
+            ofS3fs(metadata).forEach(pair -> put(all, pair.group(1), pair.group(2)));
+        }
         metadata.forEach((entry, value) -> {
             if (value.startsWith(BASE64) && ENTRY.matcher(entry).matches()) {
                 put(all, NAMESPACE + new String(HexFormat.of().parseHex(entry, PREFIX.length(), entry.length()), UTF_8),

@@ -6,9 +6,10 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,7 +29,8 @@ final class OrderedPool implements AutoCloseable {
     /** How far workers may run ahead of a large file; about 2 MB. */
     private static final int WINDOW = 4096;
 
-    private final ExecutorService workers;
+    private final ThreadPoolExecutor workers;
+    private final Optional<PoolSizer> sizer;
     private final Step step;
     private final Deque<Pending> pending = new ArrayDeque<>();
     /** Items behind a failure do not start. Those before it do, so the checkpoint reaches the failure. */
@@ -45,9 +47,13 @@ final class OrderedPool implements AutoCloseable {
 
     private record Pending(String name, String cursor, int weight, Future<Tally> tally) {}
 
-    OrderedPool(int threads, Step step) {
-        this.workers = Executors.newFixedThreadPool(threads,
-                Thread.ofPlatform().daemon().name("transfer-", 0).factory());
+    /** @param sizer empty for a pool that always has all its threads */
+    OrderedPool(int threads, Optional<PoolSizer> sizer, Step step) {
+        ThreadFactory factory = Thread.ofPlatform().daemon().name("transfer-", 0).factory();
+        int size = sizer.map(PoolSizer::minThreads).orElse(threads);
+        this.workers = new ThreadPoolExecutor(size, size, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+                body -> factory.newThread(sizer.isPresent() ? () -> sizer.get().watch(body) : body));
+        this.sizer = sizer;
         this.step = step;
     }
 
@@ -79,6 +85,7 @@ final class OrderedPool implements AutoCloseable {
 
     /** The result of the oldest item, or its exception; empty if it is not done within the timeout. */
     Optional<Result> poll(Duration timeout) throws TransferException, ObjectStoreException, InterruptedException {
+        sizer.ifPresent(present -> present.adjust(workers));
         Pending oldest = pending.peek();
         if (oldest == null || timeout.isZero() && !oldest.tally().isDone()) {
             return Optional.empty();

@@ -153,7 +153,7 @@ final class TransferRun {
             throws TransferException, ObjectStoreException, InterruptedException {
         Transfer.Items items = transfer.items(progress.cursor(), excludes);
         Pass pass = new Pass();
-        try (OrderedPool pool = new OrderedPool(transfers.threads(transfer), (item, tally) -> {
+        try (OrderedPool pool = new OrderedPool(transfers.threads(transfer), transfers.sizer(transfer), (item, tally) -> {
             throttle.check();
             step.apply(item, tally);
         })) {

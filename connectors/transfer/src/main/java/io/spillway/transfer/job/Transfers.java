@@ -3,6 +3,7 @@ package io.spillway.transfer.job;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
@@ -10,6 +11,7 @@ import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.schedule.Hardware;
 import io.spillway.line.pace.Throttle;
 import io.spillway.transfer.Transfer;
 import io.spillway.transfer.TransferException;
@@ -59,6 +61,11 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
     /** The most items that a transfer handles at a time. */
     int threads(Transfer transfer) {
         return transfer instanceof S3Import ? Math.max(threads, S3Import.WORKERS) : threads;
+    }
+
+    /** The lanes of an S3 source limit its workers instead. */
+    Optional<PoolSizer> sizer(Transfer transfer) {
+        return transfer instanceof S3Import ? Optional.empty() : Optional.of(new PoolSizer(Hardware.here().cores(), threads));
     }
 
     Survey survey(Transfer transfer) throws TransferException, ObjectStoreException {

@@ -2,7 +2,6 @@ package io.spillway.cluster.store;
 
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.spillway.cluster.api.location.InlineBytes;
@@ -86,7 +85,7 @@ final class MetachunkSequence implements AutoCloseable {
      * @throws ObjectStoreException.InsufficientStorage if no volume takes writes: then the node takes none, small or large
      */
     void keepInline(ByteBuffer bytes, RunningChecksums.Slices.Digest checksums) throws ObjectStoreException {
-        node.placement().place(order.policy().policy().asCopies(node.conscience().nodes()), Set.of());
+        write.requirePlaceable(order.policy());
         byte[] kept = new byte[bytes.remaining()];
         bytes.get(kept);
         checksums.update(kept, 0, kept.length);

@@ -2,11 +2,13 @@ package io.spillway.cluster.store;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
@@ -17,6 +19,7 @@ import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.placement.StoragePolicies;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +42,7 @@ final class PendingWrite implements AutoCloseable {
     private final List<Metachunk> all = new ArrayList<>();
     private @Nullable SealBatch batch;
     private @Nullable CompletableFuture<Metachunk> sealing;
+    private Set<StoragePolicyName> placeable = Set.of();
     private boolean begun;
     private boolean settled;
 
@@ -68,9 +72,21 @@ final class PendingWrite implements AutoCloseable {
         all.add(metachunk);
     }
 
-    /** Lets the last metachunk be sealed in the background, until {@link #awaitSealed}. */
-    void sealWith(SealBatch others) {
+    /**
+     * Lets the last metachunk be sealed in the background, until {@link #awaitSealed}.
+     *
+     * @param checked the storage policies for which the batch has found writable volumes
+     */
+    void joinBatch(SealBatch others, Set<StoragePolicyName> checked) {
         batch = others;
+        placeable = checked;
+    }
+
+    /** Throws unless enough volumes take writes. */
+    void requirePlaceable(StoragePolicies.Chosen policy) throws ObjectStoreException {
+        if (!placeable.contains(policy.name())) {
+            node.placement().place(policy.policy().asCopies(node.conscience().nodes()), Set.of());
+        }
     }
 
     /** Seals and adds the last metachunk, and closes its writer. */

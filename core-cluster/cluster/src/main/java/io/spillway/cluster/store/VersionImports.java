@@ -14,6 +14,7 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.ObjectImports;
@@ -132,6 +133,7 @@ final class VersionImports implements ObjectImports {
         private final SealBatch seals = new SealBatch(node);
         private final Map<ObjectKey, PendingWrite> writes = new HashMap<>();
         private final List<Uncommitted> waiting = new ArrayList<>();
+        private final Set<StoragePolicyName> placeable = new HashSet<>();
         private final Set<ObjectKey> stored = new HashSet<>();
 
         OpenBatch(RequestContext context, ContainerEntry container) {
@@ -148,8 +150,11 @@ final class VersionImports implements ObjectImports {
             VersionId version = node.newVersion();
             PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key());
             writes.put(request.key(), write);
-            write.sealWith(seals);
+            write.joinBatch(seals, placeable);
             Uncommitted object = writeBody(context, write, version, request, history, source);
+            if (object.head().size() > 0) {
+                placeable.add(object.head().storagePolicy());
+            }
             if (write.isStaged() || !hasLevel(FormatLevel.V26)) {
                 stored.add(commitAlone(context, object).ref().key());
             } else {
