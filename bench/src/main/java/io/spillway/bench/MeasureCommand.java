@@ -58,6 +58,8 @@ final class MeasureCommand implements Callable<Integer> {
         VERSIONS,
         /** PUT, listing and backup of a huge bucket beside a small one; only if asked for. */
         HUGE,
+        /** Moves and recalls beside very many tiered objects; only if asked for. */
+        ARCHIVE,
         /** Very many buckets; only if asked for. */
         BUCKETS,
         /** A second site that follows, and takes over; only if asked for. */
@@ -104,14 +106,14 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, TREE, PROTECT, POLICY, HUGE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, IMPORT_WALK, PAGES, MOUNT, FUNCTIONS, SOAK and EARLIER")
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, TREE, PROTECT, POLICY, HUGE, ARCHIVE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, IMPORT_WALK, PAGES, MOUNT, FUNCTIONS, SOAK and EARLIER")
     private Set<Part> parts = EnumSet
             .complementOf(
                     EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
                             Part.DISTANCE, Part.PAUSES, Part.FLUSHES, Part.VOLUMES,
                             Part.MINIO, Part.REPAIR, Part.REVERSE,
                             Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.IMPORT_WALK, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
-                            Part.EARLIER, Part.LINE, Part.TREE, Part.PROTECT, Part.SOAK));
+                            Part.EARLIER, Part.LINE, Part.TREE, Part.ARCHIVE, Part.PROTECT, Part.SOAK));
     @Mixin
     private LineOptions line = new LineOptions();
     @Mixin
@@ -145,11 +147,11 @@ final class MeasureCommand implements Callable<Integer> {
     private int buckets;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
-    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS, SOAK and IMPORT_MEMORY, 10000000 for POLICY, HUGE, REVERSE and WAITING")
+    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS, SOAK and IMPORT_MEMORY, 10000000 for POLICY, HUGE, ARCHIVE, REVERSE and WAITING")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
-    @Option(names = "--moved", description = "objects that move; default: 100000 of 16 KiB for TIER and 50000 for USERS, 16 of 64 MiB in each turn of CLOUD and for SITES, 4 of 256 MiB for IMPORT")
+    @Option(names = "--moved", description = "objects that move; default: 100000 of 16 KiB for TIER, 10000 for ARCHIVE and 50000 for USERS, 16 of 64 MiB in each turn of CLOUD and for SITES, 4 of 256 MiB for IMPORT")
     private Optional<Long> moved = Optional.empty();
     @Option(names = "--warm-up", defaultValue = "180", description = "seconds of small requests before anything is measured; default: ${DEFAULT-VALUE}")
     private int warmUp;
@@ -227,6 +229,7 @@ final class MeasureCommand implements Callable<Integer> {
             case CALLS -> new CloudCalls(bed, objects.orElse(100_000L));
             case VERSIONS -> new Versions(bed, objects.orElse(1_000_000L));
             case HUGE -> new HugeBucket(bed, objects.orElse(10_000_000L), Duration.ofSeconds(seconds));
+            case ARCHIVE -> new LargeArchive(bed, objects.orElse(10_000_000L), moved.orElse(10_000L));
             case BUCKETS -> new ManyBuckets(bed, buckets, Duration.ofSeconds(seconds));
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));

@@ -2,6 +2,7 @@ package io.spillway.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,9 @@ import io.spillway.bench.cloud.LongLine;
 /** Sends a real tree to MinIO and back, over TLS and the long line, beside restic. */
 record TreeTransfers(Bed bed, TreeOptions options, LineOptions lineOptions, Path minio) implements Scenario {
     private static final double MIB = 1 << 20;
+    private static final int CLEANUP_POLLS = 120;
+    /** An idle bucket's file returns its free pages within this time. */
+    private static final Duration SHRINKING = Duration.ofSeconds(10);
 
     @Override
     public void round(Report report) throws IOException, InterruptedException {
@@ -146,7 +150,15 @@ record TreeTransfers(Bed bed, TreeOptions options, LineOptions lineOptions, Path
                     counted == tree.withData());
         }
 
-        private void addSizes(Appliance node) throws IOException {
+        /** Waits until the node has deleted the released chunks and shrunk its files, which follows the command. */
+        private void addSizes(Appliance node) throws IOException, InterruptedException {
+            ProcessUsage before = ProcessUsage.of(node.pid());
+            for (int poll = 0; poll < CLEANUP_POLLS && !Folders.chunks(node.data().resolve("volume")).isEmpty(); poll++) {
+                Thread.sleep(Duration.ofSeconds(1));
+            }
+            Thread.sleep(SHRINKING);
+            report.add(new Figure(title(Side.FRESH, "cleanup after tiering"), "CPU s",
+                    ProcessUsage.of(node.pid()).since(before).cpuSeconds()));
             addSize(Side.FRESH, "in the cloud", cloud.storedBytes("spillway"));
             Map<String, Long> sizes = Folders.bytesBy(node.data(), TreeTransfers::kindOf);
             addSize(Side.FRESH, "in the data directory", sizes.values().stream().mapToLong(Long::longValue).sum());

@@ -17,7 +17,7 @@ import io.spillway.appliance.command.SpillwayCommand;
 import io.spillway.cluster.api.file.FileTrees;
 
 /**
- * Starts an appliance, puts and reads objects, has a policy move them to a folder, and ends. The JVM that runs it writes an
+ * Starts an appliance, puts and reads objects, imports, tiers, exports and recalls a share, and ends. Its JVM writes an
  * AOT cache (JEP 514) at its end. The commands that ask the appliance run in a JVM that writes a cache of its own: each
  * class in a cache makes every start from it a little longer, and a command needs few of the appliance's.
  */

@@ -31,19 +31,23 @@ final class TrainingCommands {
         Path work = Path.of(arguments[0]);
         Path policy = Files.writeString(work.resolve("policy.yaml"), POLICY);
         Instant later = Instant.now().plus(Duration.ofDays(31));
+        Path share = TrainingShare.create(work.resolve("share"));
         String object = arguments[2] + "/0.bin";
         for (List<Object> command : List.<List<Object>>of(
                 List.of("version"), List.of("status"), List.of("status", "--json"),
                 List.of("key", "create", "--account", "default"),
-                List.of("target", "add", "cold", "--type", "directory", "--path", work.resolve("cold")),
+                List.of("target", "add", "cold", "--type", "directory", "--path", work.resolve("cold"),
+                        "--encryption", "on"),
                 List.of("target", "list"), List.of("target", "probe", "cold"), List.of("policy", "check", policy),
                 List.of("policy", "plan", policy), List.of("policy", "simulate", policy),
                 List.of("policy", "apply", policy, "--yes"),
+                List.of("import", share, "share", "--wait", "--yes"),
                 List.of("policy", "list"), List.of("policy", "run", "training", "--at", later, "--wait"),
                 List.of("explain", object), List.of("recall", object, "--wait"),
+                List.of("import", share, "share", "--wait", "--yes"),
+                List.of("export", "share", work.resolve("files"), "--wait", "--yes"),
+                List.of("recall", "share", "--prefix=", "--wait", "--yes"),
                 List.of("recall", arguments[2], "--prefix=", "--wait", "--yes"),
-                List.of("export", arguments[2], work.resolve("files"), "--wait", "--yes"),
-                List.of("import", work.resolve("files"), "imported", "--wait", "--yes"),
                 List.of("backup", "create", "--to", "cold"), List.of("job", "list"))) {
             run(command, command.contains("version") ? List.of() : List.of("--data", arguments[1]));
         }
