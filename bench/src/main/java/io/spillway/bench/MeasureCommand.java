@@ -112,7 +112,8 @@ final class MeasureCommand implements Callable<Integer> {
                     EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
                             Part.DISTANCE, Part.PAUSES, Part.FLUSHES, Part.VOLUMES,
                             Part.MINIO, Part.REPAIR, Part.REVERSE,
-                            Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.IMPORT_WALK, Part.PAGES, Part.MOUNT, Part.FUNCTIONS,
+                            Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.IMPORT_WALK, Part.PAGES, Part.MOUNT,
+                            Part.FUNCTIONS,
                             Part.EARLIER, Part.LINE, Part.TREE, Part.ARCHIVE, Part.PROTECT, Part.SOAK));
     @Mixin
     private LineOptions line = new LineOptions();

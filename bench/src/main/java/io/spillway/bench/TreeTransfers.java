@@ -32,7 +32,8 @@ record TreeTransfers(Bed bed, TreeOptions options, LineOptions lineOptions, Path
                 FileTree tree = scale == 1 ? source : source.scaled(scale, folder.resolve("source"));
                 report.add(new Figure("tree of " + tree.objects() + " objects", "MiB", tree.bytes() / MIB));
                 try (LongLine line = new LongLine(); TlsMinio cloud = TlsMinio.start(minio, folder.resolve("minio"))) {
-                    Rows rows = new Rows(tree, new TreeMeter(line, lineOptions.shape(), cloud, options), folder, report);
+                    Rows rows = new Rows(tree, new TreeMeter(line, lineOptions.shape(), cloud, options), folder,
+                            report);
                     if (options.sides.contains(Side.RESTIC)) {
                         rows.runRestic();
                     }
@@ -153,7 +154,8 @@ record TreeTransfers(Bed bed, TreeOptions options, LineOptions lineOptions, Path
         /** Waits until the node has deleted the released chunks and shrunk its files, which follows the command. */
         private void addSizes(Appliance node) throws IOException, InterruptedException {
             ProcessUsage before = ProcessUsage.of(node.pid());
-            for (int poll = 0; poll < CLEANUP_POLLS && !Folders.chunks(node.data().resolve("volume")).isEmpty(); poll++) {
+            for (int poll = 0; poll < CLEANUP_POLLS
+                    && !Folders.chunks(node.data().resolve("volume")).isEmpty(); poll++) {
                 Thread.sleep(Duration.ofSeconds(1));
             }
             Thread.sleep(SHRINKING);

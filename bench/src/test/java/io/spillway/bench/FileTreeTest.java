@@ -12,7 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class FileTreeTest {
     @Test
-    void variantsDifferFromEachOtherAndTheComparisonNoticesIt(@TempDir Path source, @TempDir Path out) throws IOException {
+    void variantsDifferFromEachOtherAndTheComparisonNoticesIt(@TempDir Path source, @TempDir Path out)
+            throws IOException {
         Files.writeString(source.resolve("a"), "abc");
         Files.createSymbolicLink(source.resolve("b"), Path.of("a"));
         FileTree tree = FileTree.of(source);

@@ -3,6 +3,8 @@ package io.spillway.appliance.training;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Random;
 
@@ -13,6 +15,7 @@ final class TrainingShare {
     private static final int FILES_PER_FOLDER = 20;
     private static final int[] SIZES = {300, 1_000, 2_000, 6_000, 20_000};
     private static final int LARGE = 1 << 20;
+    private static final Instant WRITTEN = Instant.parse("2020-01-01T00:00:00Z");
 
     private TrainingShare() {}
 
@@ -30,7 +33,8 @@ final class TrainingShare {
             if (number % 2 == 0) {
                 Arrays.fill(bytes, bytes.length / 3, bytes.length, (byte) ' ');
             }
-            Files.write(file, bytes);
+            // A file that was read after its last change is imported with a last read.
+            Files.setLastModifiedTime(Files.write(file, bytes), FileTime.from(WRITTEN.plusMillis(number)));
         }
         return share;
     }
