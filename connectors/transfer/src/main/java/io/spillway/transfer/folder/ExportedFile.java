@@ -221,8 +221,14 @@ public final class ExportedFile {
             setExtended(file);
             Files.setAttribute(file, "unix:mode", permissions, NOFOLLOW_LINKS);
         }
-        boolean group = setId(file, "unix:gid", metadata.gid());
-        return setId(file, "unix:uid", metadata.uid()) && group;
+        int uid = metadata.uid().orElse(-1);
+        int gid = metadata.gid().orElse(-1);
+        if (setOwner(file, uid, gid)) {
+            return true;
+        }
+        // Only root may give a file away, but its owner may choose among their groups.
+        boolean _ = setOwner(file, -1, gid);
+        return false;
     }
 
     /** Only those of the user namespace: others can grant privileges. */
@@ -245,10 +251,10 @@ public final class ExportedFile {
         return extended.keySet().stream().filter(name -> !present.contains(name)).toList();
     }
 
-    private static boolean setId(Path file, String attribute, Optional<Integer> id) throws IOException {
+    private static boolean setOwner(Path file, int uid, int gid) throws IOException {
         try {
-            if (id.isPresent()) {
-                Files.setAttribute(file, attribute, id.get(), NOFOLLOW_LINKS);
+            if (uid != -1 || gid != -1) {
+                Posix.setOwner(file, uid, gid);
             }
             return true;
         } catch (FileSystemException _) {

@@ -198,6 +198,7 @@ public final class FolderExport implements Transfer {
         private final String name;
         private final ObjectKey key;
         private final ObjectStat listed;
+        private final boolean manifest;
         private final Destination destination;
         /** Shared by the members of a batch. */
         private Map<Path, Boolean> realFolders = Map.of();
@@ -209,13 +210,14 @@ public final class FolderExport implements Transfer {
             this.name = name;
             this.key = listed.ref().key();
             this.listed = listed;
+            this.manifest = isManifest(listed);
             this.destination = destination;
         }
 
         /** The size of a manifest says nothing about its content, so it is a batch of its own. */
         @Override
         public long bytes() {
-            return isManifest(listed) ? Long.MAX_VALUE : listed.size();
+            return manifest ? Long.MAX_VALUE : listed.size();
         }
 
         /** Empty if there is nothing to write, or something to report. */
@@ -294,8 +296,8 @@ public final class FolderExport implements Transfer {
 
         /** Gives a Swift large object the size of its segments; empty if they cannot be found, which the tally then lists. */
         private Optional<ObjectStat> joined(Tally tally) throws ObjectStoreException {
-            Optional<ObjectStat> stored = isManifest(listed) ? bucket.current(key) : Optional.of(listed);
-            if (stored.filter(Exported::isManifest).isEmpty()) {
+            Optional<ObjectStat> stored = manifest ? bucket.current(key) : Optional.of(listed);
+            if (!manifest || stored.filter(Exported::isManifest).isEmpty()) {
                 return stored;
             }
             try (ObjectContent content = bucket.open(key)) {

@@ -53,6 +53,8 @@ final class Posix {
     private static final MethodHandle LLISTXATTR = function("llistxattr",
             FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
     private static final MethodHandle SYNCFS = function("syncfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+    private static final MethodHandle LCHOWN = function("lchown",
+            FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
     private static final MethodHandle STRERROR = function("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
 
     private Posix() {}
@@ -149,6 +151,14 @@ final class Posix {
             MemorySegment times = arena.allocateFrom(JAVA_LONG, accessed.getEpochSecond(), accessed.getNano(),
                     modified.getEpochSecond(), modified.getNano());
             call(arena, file, state -> (int) UTIMENSAT.invokeExact(state, AT_FDCWD, name, times, AT_SYMLINK_NOFOLLOW));
+        }
+    }
+
+    /** Does not follow a symbolic link. An id of -1 stays as it is. */
+    static void setOwner(Path file, int uid, int gid) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment name = string(arena, FileNames.bytes(file));
+            call(arena, file, state -> (int) LCHOWN.invokeExact(state, name, uid, gid));
         }
     }
 
