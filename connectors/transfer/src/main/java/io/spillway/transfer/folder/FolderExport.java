@@ -49,9 +49,9 @@ public final class FolderExport implements Transfer {
     private final AllowedFolders allowed;
     private final Bucket bucket;
     private final Throttle throttle;
-    /** The bytes that the batches of this job may hold in memory. */
+    /** The bytes that the batches of this job may hold. Ten batches, in a heap of 320 MiB, fill 1 Gbit/s at 60 ms. */
     private final Semaphore memory = new Semaphore(
-            Math.clamp(Hardware.here().heap() / 32, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
+            Math.clamp(Hardware.here().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
 
     public FolderExport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
             Throttle throttle) {
@@ -163,6 +163,8 @@ public final class FolderExport implements Transfer {
             } catch (IOException _) {
                 // A file may have its name without being durable, so each is written again alone.
                 wanted.keySet().forEach(object -> object.inDoubt = true);
+            } catch (ObjectStoreException.Damaged _) {
+                // The single reads tell which object has a damaged row.
             }
             lookUp();
         }

@@ -111,6 +111,8 @@ final class FoldedScan<T> {
                 }
                 fetch = FIRST_FETCH;
                 batch = source.from(next.get(), high, fetch);
+            } else if (batch.size() < fetch) {
+                return;
             } else {
                 fetch = Math.min(LARGEST_FETCH, fetch * 4);
                 batch = source.behind(batch.getLast(), high, fetch);
