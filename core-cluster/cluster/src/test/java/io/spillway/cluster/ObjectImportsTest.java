@@ -235,7 +235,8 @@ class ObjectImportsTest {
                 .mapToObj(Character::toString).toList();
         Random random = new Random(1);
         List<ObjectKey> keys = Stream.generate(() -> random.ints(1 + random.nextInt(4), 0, letters.size())
-                .mapToObj(letters::get).collect(Collectors.joining())).distinct().limit(600).map(ObjectKey::new).toList();
+                .mapToObj(letters::get).collect(Collectors.joining())).distinct().limit(600).map(ObjectKey::new)
+                .toList();
         Set<ObjectKey> stored;
         try (ObjectImports.Batch batch = node.imports().beginBatch(CONTEXT, BUCKET)) {
             for (ObjectKey key : keys.subList(0, 400)) {

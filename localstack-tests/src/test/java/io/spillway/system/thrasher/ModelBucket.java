@@ -161,7 +161,7 @@ final class ModelBucket {
         });
     }
 
-    /** Imports a batch of two files that are old, but in use. The second is inline. The bucket must have no settings. */
+    /** Imports two files that are old, but in use. The second is inline. The bucket must have no settings. */
     void importFiles(Site site, String key, byte[] body) throws Exception {
         Path share = Files.createTempDirectory(site.nodes.getFirst().data.getParent(), "share");
         var files = List.of(Map.entry(key, body), Map.entry(key + "-head", Arrays.copyOf(body, 100)));

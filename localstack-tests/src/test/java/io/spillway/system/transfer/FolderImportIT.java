@@ -509,7 +509,6 @@ class FolderImportIT {
         ForeignTree.verify(out);
     }
 
-
     @Test
     void smallFilesShareLogCommands() throws Exception {
         int files = 2500;
@@ -522,9 +521,7 @@ class FolderImportIT {
         assertThat(objects(operator.ask("import", share, "batches", "--wait"), "/progress/copied")).isEqualTo(files);
         assertThat(metric("spillway_directory_commands_total") - commands).isLessThan(files / 10.0);
 
-        
         assertThat(objects(operator.ask("import", share, "batches", "--wait"), "/report/identical")).isEqualTo(files);
-        
 
         operator.ask("export", "batches", out, "--wait");
         sh(share, "diff -r . '" + out + "'");

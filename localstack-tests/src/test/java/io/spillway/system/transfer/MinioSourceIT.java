@@ -36,7 +36,8 @@ class MinioSourceIT extends RealSourceContract {
         try (S3Client source = source()) {
             source.createBucket(request -> request.bucket("partly"));
             for (String key : List.of("a", "b")) {
-                source.putObject(request -> request.bucket("partly").key(key).tagging("a=1"), RequestBody.fromString(key));
+                source.putObject(request -> request.bucket("partly").key(key).tagging("a=1"),
+                        RequestBody.fromString(key));
             }
             source.putBucketPolicy(request -> request.bucket("partly").policy("""
                     {"Version": "2012-10-17", "Statement": [

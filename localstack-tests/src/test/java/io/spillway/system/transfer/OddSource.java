@@ -86,7 +86,8 @@ final class OddSource implements AutoCloseable {
         }
         if (!serverName.isEmpty() && query.containsKey("tagging")) {
             send(exchange, 200, "<Tagging><TagSet>" + (current(key).headers.containsKey("x-amz-tagging-count")
-                    ? "<Tag><Key>keep</Key><Value>yes</Value></Tag>" : "") + "</TagSet></Tagging>");
+                    ? "<Tag><Key>keep</Key><Value>yes</Value></Tag>"
+                    : "") + "</TagSet></Tagging>");
         } else if (query.containsKey("versioning")) {
             send(exchange, 200, "<VersioningConfiguration>" + (versioned ? "<Status>Enabled</Status>" : "")
                     + "</VersioningConfiguration>");

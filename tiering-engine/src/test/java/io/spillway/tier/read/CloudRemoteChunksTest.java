@@ -71,7 +71,8 @@ class CloudRemoteChunksTest {
     void neighboursShareOneRequestThatResumes() throws Exception {
         RemoteCopy whole = copy();
         List<RemoteCopy> copies = IntStream.of(300, 100, 150).mapToObj(offset -> new RemoteCopy(whole.target(),
-                whole.fingerprint(), whole.bucket(), whole.key(), whole.version(), whole.etag(), offset, 50, 50)).toList();
+                whole.fingerprint(), whole.bucket(), whole.key(), whole.version(), whole.etag(), offset, 50, 50))
+                .toList();
         byte[][] read = new byte[3][];
         reader.breakNextRead(new CloudException.Unavailable("reset", Duration.ofSeconds(1)));
 

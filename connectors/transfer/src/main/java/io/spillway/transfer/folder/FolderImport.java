@@ -481,7 +481,8 @@ public final class FolderImport implements Transfer {
         }
 
         private Facts facts(FileStatus file) {
-            return bucket.facts(key, rulesReadMetadata ? FileMetadata.write(file) : Map.of()).withSize(file.length()).withCreated(lastModified(file))
+            return bucket.facts(key, rulesReadMetadata ? FileMetadata.write(file) : Map.of()).withSize(file.length())
+                    .withCreated(lastModified(file))
                     .withTags(Map.of())
                     .withLastRead(lastRead(file).orElse(lastModified(file)))
                     .withLockedUntil(forecast.locks().expected(ObjectLock.NONE, lastModified(file)).until());

@@ -68,13 +68,14 @@ final class PoolSizer {
 
     private long sample() {
         long sum = 0;
-        for (Map.Entry<Path, Long> thread : runnableNanos.entrySet()) {
+        for (var threads = runnableNanos.entrySet().iterator(); threads.hasNext();) {
+            Map.Entry<Path, Long> thread = threads.next();
             try {
                 String[] fields = Files.readString(thread.getKey()).split(" ", 3);
                 long total = Long.parseLong(fields[0]) + Long.parseLong(fields[1]);
                 sum += total - thread.setValue(total);
             } catch (IOException _) {
-                runnableNanos.remove(thread.getKey());
+                threads.remove();
             }
         }
         return sum;

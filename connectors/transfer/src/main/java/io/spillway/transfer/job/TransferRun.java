@@ -153,10 +153,11 @@ final class TransferRun {
             throws TransferException, ObjectStoreException, InterruptedException {
         Transfer.Items items = transfer.items(progress.cursor(), excludes);
         Pass pass = new Pass();
-        try (OrderedPool pool = new OrderedPool(transfers.threads(transfer), transfers.sizer(transfer), (item, tally) -> {
-            throttle.check();
-            step.apply(item, tally);
-        })) {
+        try (OrderedPool pool = new OrderedPool(transfers.threads(transfer), transfers.sizer(transfer),
+                (item, tally) -> {
+                    throttle.check();
+                    step.apply(item, tally);
+                })) {
             boolean more = true;
             while (more || !pool.isEmpty()) {
                 if (more && pool.hasRoom()) {

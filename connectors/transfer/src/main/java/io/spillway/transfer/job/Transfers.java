@@ -65,7 +65,9 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
 
     /** The lanes of an S3 source limit its workers instead. */
     Optional<PoolSizer> sizer(Transfer transfer) {
-        return transfer instanceof S3Import ? Optional.empty() : Optional.of(new PoolSizer(Hardware.here().cores(), threads));
+        return transfer instanceof S3Import
+                ? Optional.empty()
+                : Optional.of(new PoolSizer(Hardware.here().cores(), threads));
     }
 
     Survey survey(Transfer transfer) throws TransferException, ObjectStoreException {

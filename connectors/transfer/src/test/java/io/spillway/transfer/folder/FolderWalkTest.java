@@ -89,7 +89,8 @@ class FolderWalkTest {
     /** Batches of two names leave no room for reading folders ahead, so both ways are compared. */
     private List<String> walk(String after, List<String> excludes) throws IOException {
         List<String> names = rest(new FolderWalk(root, after, new Excludes(excludes), Set.of(), 2));
-        assertThat(rest(new FolderWalk(root, after, new Excludes(excludes), Set.of(), FolderWalk.BATCH))).isEqualTo(names);
+        assertThat(rest(new FolderWalk(root, after, new Excludes(excludes), Set.of(), FolderWalk.BATCH)))
+                .isEqualTo(names);
         return names;
     }
 

@@ -43,7 +43,7 @@ import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.encryption.ObjectEncryption;
 import io.spillway.cluster.placement.StoragePolicies;
 
-/** PUTs and copies. Each streams its body to chunk files or keeps it for the directory, then commits it by one command. */
+/** PUTs and copies. Each streams its body to chunk files or keeps it for the directory, then commits it. */
 final class VersionWrites {
     private final LocalNode node;
     private final Directory directory;
