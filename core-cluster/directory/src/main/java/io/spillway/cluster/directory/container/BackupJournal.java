@@ -25,6 +25,10 @@ final class BackupJournal {
     private static final long SPARE_ENTRIES = 100_000;
     /** More than a second of writes adds; removing them takes some milliseconds. */
     private static final long TRIMMED_AT_ONCE = 100_000;
+    /** Emptying the whole table frees pages without visiting their rows. Later trims remove a longer journal. */
+    private static final long TRUNCATED_AT_ONCE = 20 * TRIMMED_AT_ONCE;
+    /** A shorter journal takes less than a MiB. */
+    private static final long MIN_OUTGROWN = 15_000;
 
     /** The table name in the last entry of a journal whose triggers are gone. */
     private static final String STOPPED = "-";
@@ -80,14 +84,37 @@ final class BackupJournal {
             if (running && bound > first(file)
                     && Backups.recorded(tx.header()).stream().flatMap(backup -> backup.marks().stream())
                             .max(Long::compare).flatMap(mark -> lastBefore(file, mark)).isEmpty()) {
-                file.all("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'",
-                        row -> row.text(1))
-                        .forEach(trigger -> file.execute("DROP TRIGGER main." + trigger));
-                file.update("INSERT INTO journal VALUES (NULL,?,?,0,0,0)", tx.now(), STOPPED);
+                stopAfter(tx, last);
             }
             file.update("DELETE FROM journal WHERE id<?",
                     Math.min(Math.max(needed, bound), first(file) + TRIMMED_AT_ONCE));
         }
+    }
+
+    /**
+    * Stops the journal when the last move of a run has rewritten much of the bucket. An increment would then be nearly as
+    * large as a full backup, and the entries would take a quarter of the file until the chain ends.
+    */
+    static void stopIfOutgrown(Transaction tx) {
+        if (tx.header().level.isAtLeast(FormatLevel.V26) && tx.header().openIntents == 0
+                && ProtectionRow.of(tx).target() == null && isRunning(tx.file())) {
+            long last = last(tx.file());
+            long entries = last - first(tx.file());
+            if (entries > Math.max(MIN_OUTGROWN, ENTRIES_PER_OBJECT / 2 * tx.header().objects)) {
+                if (entries <= TRUNCATED_AT_ONCE) {
+                    tx.file().update("DELETE FROM journal");
+                }
+                stopAfter(tx, last);
+            }
+        }
+    }
+
+    private static void stopAfter(Transaction tx, long last) {
+        tx.file()
+                .all("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'",
+                        row -> row.text(1))
+                .forEach(trigger -> tx.file().execute("DROP TRIGGER main." + trigger));
+        tx.file().update("INSERT INTO journal VALUES (?,?,?,0,0,0)", last + 1, tx.now(), STOPPED);
     }
 
     /** The last entry that is older than the mark; empty if the journal does not cover it. Ids have no gaps. */

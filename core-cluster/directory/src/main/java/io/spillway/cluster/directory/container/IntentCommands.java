@@ -239,6 +239,7 @@ final class IntentCommands {
         released.note(tx);
         left.forEach((pack, versions) -> GarbageTable.noteFormer(tx, pack, versions,
                 tx.after(command.graces().remote())));
+        BackupJournal.stopIfOutgrown(tx);
         return new Outcome.Taken(taken, tx.instant());
     }
 

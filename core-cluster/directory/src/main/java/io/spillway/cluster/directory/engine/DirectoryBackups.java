@@ -61,11 +61,15 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     @Override
     public Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, String target)
             throws ObjectStoreException, IOException {
-        if (since.isEmpty() && router.level().isAtLeast(FormatLevel.V24)
+        // A journal that has stopped starts again with this backup, which then has to be full.
+        Optional<Long> mark = since.isPresent() && router.use(container, BackupIncrement::isTracked)
+                ? since
+                : Optional.empty();
+        if (mark.isEmpty() && router.level().isAtLeast(FormatLevel.V24)
                 && router.read(container, ContainerReads::copyBytes) > INCREMENTAL_FROM) {
             Outcome.Applied _ = router.propose(new UpkeepCommand.StartJournal(container)).applied();
         }
-        return checked(container, file, write(container, file, since, inline), inline, Optional.of(target));
+        return checked(container, file, write(container, file, mark, inline), inline, Optional.of(target));
     }
 
     @Override

@@ -128,6 +128,20 @@ class BatchCommandsTest {
     }
 
     @Test
+    void movingAWholeBucketEndsItsJournalAndTheNextBackupIsFull() {
+        long mark = NOW.toEpochMilli();
+        bucket.tiered("few", 10);
+        assertThat(BackupIncrement.write(bucket.file, mark, folder.resolve("first"), Long.MAX_VALUE,
+                new InlineObjects.All())).isTrue();
+
+        bucket.tiered("many", 1500);
+
+        assertThat(rows(bucket, "journal")).hasSize(1);
+        assertThat(BackupIncrement.write(bucket.file, mark + 1, folder.resolve("second"), Long.MAX_VALUE,
+                new InlineObjects.All())).isFalse();
+    }
+
+    @Test
     void eachImportedObjectHasItsOwnCondition() {
         bucket.importAll(bucket.objects("a", 1));
         List<CommitObject> objects = Stream.of("a0", "b", "c")
