@@ -1,7 +1,9 @@
 package io.spillway.transfer.job;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -19,7 +21,7 @@ final class PoolSizer {
     private final int cores;
     private final int maxThreads;
     /** The time that each live thread had run or waited for a processor at the last sample, by its statistics file. */
-    private final Map<Path, Long> runnableNanos = new ConcurrentHashMap<>();
+    private final Map<FileChannel, Long> runnableNanos = new ConcurrentHashMap<>();
     private long sampled = System.nanoTime();
 
     PoolSizer(int cores, int maxThreads) {
@@ -33,12 +35,20 @@ final class PoolSizer {
 
     /** Runs the body of a new thread, and includes that thread in the samples. */
     void watch(Runnable body) {
+        FileChannel statistics;
         try {
-            runnableNanos.put(Path.of("/proc/thread-self/schedstat").toRealPath(), 0L);
+            statistics = FileChannel.open(Path.of("/proc/thread-self/schedstat"));
         } catch (IOException _) {
             // The thread counts as blocked.
+            body.run();
+            return;
         }
-        body.run();
+        try (statistics) {
+            runnableNanos.put(statistics, 0L);
+            body.run();
+        } catch (IOException _) {
+            // A file that was only read loses nothing when closing it fails.
+        }
     }
 
     /** Resizes the pool if a sample is due. For one thread. */
@@ -67,14 +77,17 @@ final class PoolSizer {
     }
 
     private long sample() {
+        ByteBuffer text = ByteBuffer.allocate(64);
         long sum = 0;
         for (var threads = runnableNanos.entrySet().iterator(); threads.hasNext();) {
-            Map.Entry<Path, Long> thread = threads.next();
+            Map.Entry<FileChannel, Long> thread = threads.next();
             try {
-                String[] fields = Files.readString(thread.getKey()).split(" ", 3);
+                int length = thread.getKey().read(text.clear(), 0);
+                String[] fields = new String(text.array(), 0, length, StandardCharsets.US_ASCII).split(" ", 3);
                 long total = Long.parseLong(fields[0]) + Long.parseLong(fields[1]);
                 sum += total - thread.setValue(total);
             } catch (IOException _) {
+                // The thread has ended.
                 threads.remove();
             }
         }
