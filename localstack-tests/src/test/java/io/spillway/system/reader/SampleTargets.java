@@ -78,7 +78,7 @@ final class SampleTargets implements AutoCloseable {
         tier("mirrored", "[plain, mirror]", "mirrored");
         s3.renameObject(request -> request.bucket("plain").key("renamed").renameSource("/plain/packed"));
         Files.move(expected("plain", "packed"), expected("plain", "renamed"));
-        run("object", "recall", "plain/recalled", "--yes", "--wait");
+        run("recall", "plain", "--prefix=recalled", "--yes", "--wait");
         run("backup", "create", "--to", "mirror");
         for (String name : List.of("0", "1", "2")) {
             s3.deleteObject(request -> request.bucket("files").key("many/" + name));
@@ -118,6 +118,9 @@ final class SampleTargets implements AutoCloseable {
                 Base64.getEncoder().encodeToString(key), header + "key-md5",
                 Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(key))));
         put(bucket, "recalled", 1_100_000, Map.of());
+        // These two share a pack, and after their recall one garbage note.
+        put(bucket, "recalled-a", 30_000, Map.of());
+        put(bucket, "recalled-b", 30_000, Map.of());
         for (String prefix : List.of("", "sse/")) {
             Map<String, String> headers = prefix.isEmpty() ? Map.of() : SSE;
             put(bucket, prefix + "empty", 0, headers);
