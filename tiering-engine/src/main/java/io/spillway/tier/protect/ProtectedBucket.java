@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -75,6 +76,10 @@ public final class ProtectedBucket {
     private volatile Optional<String> failure = Optional.empty();
     private volatile Instant reviewed = Instant.EPOCH;
     private long backupNanos;
+    /** Whether the last round ended with its copies unfinished but advancing. */
+    private volatile boolean catchingUp;
+    /** The oldest write that the last round left without a copy. */
+    private Instant lastOldest = AFTER_SEED;
     private long due = System.nanoTime();
     /** The last version of the first copy that was planned, and an intent of its page. */
     private Optional<VersionId> seeded = Optional.empty();
@@ -138,9 +143,14 @@ public final class ProtectedBucket {
         long now = System.nanoTime();
         boolean isDue = now - due >= 0;
         if (isDue) {
-            due = running.get() ? now + TimeUnit.SECONDS.toNanos(1) : Math.max(due + wanted().every().toNanos(), now);
+            due = running.get() ? now + TimeUnit.SECONDS.toNanos(1) : Math.max(due + intervalNanos(), now);
         }
         return isDue;
+    }
+
+    /** While uploads lag, a point is old when it is published, so the next one follows in half the time. */
+    private long intervalNanos() {
+        return wanted().every().toNanos() / (catchingUp ? 2 : 1);
     }
 
     /** True a few times in each interval. */
@@ -163,8 +173,6 @@ public final class ProtectedBucket {
             }
         } catch (ObjectStoreException e) {
             LOG.debug("The copies of bucket {} wait for its next round: {}", bucket.name(), e.getMessage());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -216,6 +224,9 @@ public final class ProtectedBucket {
         migration.advance(target, policy);
         Progress progress = progress();
         boolean idle = progress.recoveryPoint().equals(Optional.of(Instant.MAX)) && isBackedUp(target);
+        if (idle) {
+            catchingUp = false;
+        }
         if (idle && !ports.breaker().pauses(target.name()) && ports.targets().rest(target.name()).isEmpty()) {
             try {
                 target.ownership().watchForRivals(wanted().every());
@@ -248,8 +259,8 @@ public final class ProtectedBucket {
     private void copy(Target target) throws ObjectStoreException, InterruptedException {
         Instant begun = ports.clock().instant();
         // Leaves time for the backup, so that a bucket that is behind still publishes a point in every interval.
-        long every = wanted().every().toNanos();
-        long end = System.nanoTime() + every - Math.min(backupNanos, every / 2);
+        long every = intervalNanos();
+        long end = System.nanoTime() + every - Math.min(backupNanos, catchingUp ? every : every / 2);
         boolean started = startCopies(target, 0);
         boolean seeds = true;
         Set<Generation> examined = new HashSet<>();
@@ -265,6 +276,10 @@ public final class ProtectedBucket {
                 markUnreadable(examined);
             }
         }
+        Instant oldest = progress().oldest().filter(time -> time.isAfter(AFTER_SEED) && !time.isAfter(begun))
+                .orElse(AFTER_SEED);
+        catchingUp = oldest.isAfter(lastOldest);
+        lastOldest = oldest;
     }
 
     /** Stops waiting for the versions whose copy has failed because their own bytes are damaged. */
@@ -280,10 +295,11 @@ public final class ProtectedBucket {
     }
 
     /** Plans and starts the copies of new writes, if a page of them has so many bytes. Returns false if another thread is at it. */
-    private boolean startCopies(Target target, long leastBytes) throws ObjectStoreException, InterruptedException {
+    private boolean startCopies(Target target, long leastBytes) throws ObjectStoreException {
         if (!starting.tryAcquire()) {
             return false;
         }
+        boolean handedOver = false;
         try {
             var cause = new Cause.ByRequest(Cause.ByRequest.PROTECT,
                     ports.clock().instant().truncatedTo(ChronoUnit.MILLIS));
@@ -302,8 +318,24 @@ public final class ProtectedBucket {
                 }
                 last = Optional.of(page.getLast());
             }
-            moves.start(planned, wanted().every());
+            if (!planned.isEmpty()) {
+                Thread.ofVirtual().name("protect-start").start(() -> startAndUnlock(planned));
+                handedOver = true;
+            }
             return true;
+        } finally {
+            if (!handedOver) {
+                starting.release();
+            }
+        }
+    }
+
+    /** Waiting for slots can take a whole interval, which must not delay the round's backup. */
+    private void startAndUnlock(List<Intent> planned) {
+        try {
+            moves.start(planned, wanted().every());
+        } catch (InterruptedException | RejectedExecutionException _) {
+            // The engine is shutting down. The intents stay open, and its next start finds them.
         } finally {
             starting.release();
         }

@@ -8,6 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.history.History;
@@ -19,7 +22,10 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.protect.CopyJobs;
+import io.spillway.tier.protect.ProtectedBucket;
 import io.spillway.tier.protect.ProtectionAlarms;
+import io.spillway.tier.protect.ProtectionPorts;
+import io.spillway.tier.protect.Protector;
 import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.run.RunRequest;
 import org.junit.jupiter.api.Test;
@@ -382,5 +388,32 @@ class ProtectionTest extends ProtectedScenario {
             }
             return store.put(key, source, condition, journal);
         });
+    }
+
+    @Test
+    void aRoundPublishesItsPointWhileCopiesWaitForSlots() throws Exception {
+        protect(BOTH);
+        node.put("k", bytes(1, SMALL));
+        var moves = (ProtectedBucket.Moves) protectorField("moves");
+        var published = new CountDownLatch(1);
+        var delayedTheRound = new AtomicBoolean();
+        try (var protector = new Protector((ProtectionPorts) protectorField("ports"), (planned, limit) -> {
+            moves.start(planned, limit);
+            if (!planned.isEmpty() && !published.await(1, TimeUnit.MINUTES)) {
+                delayedTheRound.set(true);
+            }
+        })) {
+            protector.roundNow();
+            published.countDown();
+        }
+
+        assertThat(delayedTheRound).isFalse();
+        assertThat(history().state(bucket).progress().recoveryPoint()).contains(Instant.MAX);
+    }
+
+    private Object protectorField(String name) throws ReflectiveOperationException {
+        var field = Protector.class.getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(node.engine().protector());
     }
 }
