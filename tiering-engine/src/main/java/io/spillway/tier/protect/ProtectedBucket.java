@@ -55,6 +55,8 @@ public final class ProtectedBucket {
     /** So many bytes fill their packs, so uploading them between two rounds adds hardly a request. */
     private static final long WORTH_AN_UPLOAD = 64 << 20;
     private static final int LOOKS_IN_A_ROUND = 5;
+    /** Newer writes would overtake copies that gave up their wait. A target that hangs ends the wait much sooner. */
+    private static final Duration SLOT_TIMEOUT = Duration.ofMinutes(10);
     private static final Instant AFTER_SEED = Instant.EPOCH.plusMillis(1);
 
     private final ProtectionPorts ports;
@@ -333,7 +335,7 @@ public final class ProtectedBucket {
     /** Waiting for slots can take a whole interval, which must not delay the round's backup. */
     private void startAndUnlock(List<Intent> planned) {
         try {
-            moves.start(planned, wanted().every());
+            moves.start(planned, SLOT_TIMEOUT);
         } catch (InterruptedException | RejectedExecutionException _) {
             // The engine is shutting down. The intents stay open, and its next start finds them.
         } finally {
