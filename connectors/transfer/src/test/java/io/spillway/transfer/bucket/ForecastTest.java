@@ -18,10 +18,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class MissingCopyTest {
+class ForecastTest {
     @ParameterizedTest
     @CsvSource({"object.size > 100, true", "folder(1).size > 100, false"})
-    void anExpiryExplainsItUnlessItsFolderMayBeHeld(String hold, boolean explained) throws Exception {
+    void anExpiryExplainsAMissingCopyUnlessItsFolderMayBeHeld(String hold, boolean explained) throws Exception {
+        assertThat(
+                forecast(hold).surelyExpires(Facts.of("default", "raw", "a/b").withSize(1).withCreated(Instant.EPOCH)))
+                .isEqualTo(explained);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"object.age > days(1) && object.size > 5, true", "object.idle > days(1), false",
+            "object.tags.keep == \"no\", false", "object.metadata.uid == \"0\", false", "object.locked, false"})
+    void onlySomeRulesCanBeJudgedByAListing(String when, boolean listed) throws Exception {
+        assertThat(forecast(when).needsOnlyListing()).isEqualTo(listed);
+    }
+
+    private static Forecast forecast(String hold) throws Exception {
         var checked = (CheckResult.Accepted) new PolicyChecker().check("""
                 apiVersion: spillway/v1
                 policy: p
@@ -32,10 +45,7 @@ class MissingCopyTest {
                 """.formatted(hold));
         InstantSource clock = InstantSource.fixed(Instant.parse("2027-01-01T00:00:00Z"));
         var request = new TransferRequest(null, AccountName.DEFAULT, new ContainerName("raw"), "", List.of(), Set.of());
-        var forecast = new Forecast(List.of(new PolicyVersion(checked.policy(), 1)), clock,
+        return new Forecast(List.of(new PolicyVersion(checked.policy(), 1)), clock,
                 new ImportLocks(request, Optional.empty(), clock));
-
-        assertThat(forecast.surelyExpires(Facts.of("default", "raw", "a/b").withSize(1).withCreated(Instant.EPOCH)))
-                .isEqualTo(explained);
     }
 }
