@@ -158,10 +158,10 @@ public final class OnlineCopy {
 
     private void refresh(List<Object[]> changed) {
         RowWrite insert = RowWrite.into("INSERT", changes, 4);
-boolean _ = reader.inBatch(() -> {
-changed.forEach(key -> reader.write(insert, key));
-return true;
-});
+        boolean _ = reader.inBatch(() -> {
+            changed.forEach(key -> reader.write(insert, key));
+            return true;
+        });
         Set<Object> names = changed.stream().map(key -> key[0]).collect(Collectors.toSet());
         tables.stream().filter(table -> names.contains(table.name())).forEach(table -> table.refresh(reader, changes));
         reader.update("DELETE FROM " + changes);
