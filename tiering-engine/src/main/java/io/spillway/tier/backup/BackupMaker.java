@@ -230,7 +230,8 @@ public final class BackupMaker {
 
     /**
      * Makes sure that the target holds a backup in which these intents are committed; others may have come since. Empty if they
-     * are to wait for the next one, since it would be large and they are few.
+     * are to wait for the next one, since it would be large and they are few,
+     * or would repeat inline objects that are about to be packed.
      *
      * @param weight what a backup costs, as a multiple of its size
      */
@@ -238,6 +239,10 @@ public final class BackupMaker {
             throws ObjectStoreException, CloudException, IOException {
         return waitedFor(container, () -> {
             long last = containers.lastCommit(container, committed.stream().map(Intent::id).toList());
+            if (containers.recorded(container).stream().allMatch(backup -> backup.sequence() < last)
+                    && due.awaitPacks(container, containers.unpackedInlineBytes(container), containers.date())) {
+                return Optional.empty();
+            }
             Optional<RemoteObject> former = containers.recorded(container).stream()
                     .filter(backup -> backup.sequence() < last && backup.marks().isEmpty()).map(Recorded::object)
                     .filter(backup -> target.members().stream()

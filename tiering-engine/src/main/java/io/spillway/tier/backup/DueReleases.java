@@ -19,10 +19,17 @@ final class DueReleases {
     /** It is sent in a second or two, so nobody waits for it. */
     private static final long SMALL = 16 << 20;
     private static final Duration LONGEST_WAIT = Duration.ofDays(1);
+    /** Sending this much twice costs less than a wait. */
+    private static final long FEW_INLINE_BYTES = 1 << 20;
+    /** The local disks may be filling meanwhile. */
+    private static final Duration LONGEST_WAIT_FOR_PACKS = Duration.ofMinutes(2);
 
     /** At most one for each large bucket and target. */
     private final Map<Place, Waiting> waiting = new ConcurrentHashMap<>();
     private final Set<Place> expedited = ConcurrentHashMap.newKeySet();
+
+    /** When each bucket with many planned moves began to wait for them. */
+    private final Map<ContainerRef, Instant> awaitingPacks = new ConcurrentHashMap<>();
 
     private record Place(ContainerRef container, String target) {}
 
@@ -52,9 +59,20 @@ final class DueReleases {
         return true;
     }
 
+    /** Returns whether a backup should wait until planned moves have packed their inline objects. It waits once. */
+    boolean awaitPacks(ContainerRef container, long unpackedBytes, Instant now) {
+        if (unpackedBytes <= FEW_INLINE_BYTES) {
+            awaitingPacks.remove(container);
+            return false;
+        }
+        return Duration.between(awaitingPacks.computeIfAbsent(container, _ -> now), now).abs()
+                .compareTo(LONGEST_WAIT_FOR_PACKS) < 0;
+    }
+
     /** Grants one backup to each bucket whose releases wait for one. */
     void expedite() {
         expedited.addAll(waiting.keySet());
+        awaitingPacks.replaceAll((_, _) -> Instant.EPOCH);
     }
 
     private static boolean isBehind(IntentId last, List<Intent> due) {

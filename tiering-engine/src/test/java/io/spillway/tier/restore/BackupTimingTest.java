@@ -37,10 +37,12 @@ class BackupTimingTest extends ProtectedScenario {
             store().put(node.context(), new PutRequest(large, new ObjectKey("k" + i), attributes, Set.of(),
                     Optional.empty(), WriteCondition.ALWAYS), new BytesSource(new byte[0]));
         }
+        String largeRef = node.directory().candidates().containers(Optional.empty(), 10).stream()
+                .filter(entry -> entry.name().equals(large)).findFirst().orElseThrow().ref().value();
         var uploading = new CompletableFuture<Void>();
         var finish = new CompletableFuture<Void>();
         faults.onPut((target, key, source, condition, journal) -> {
-            if (source.length() > 1 << 20) {
+            if (key.value().contains(largeRef)) {
                 uploading.complete(null);
                 finish.join();
             }

@@ -72,6 +72,9 @@ public interface ContainerBackups {
     /** The containers whose chunks this node has moved since their backups. Callers add and remove; thread-safe. */
     Set<ContainerRef> outdatedByMoves();
 
+    /** Returns a lower bound of the inline bytes that a backup would hold now, but not after the planned moves. */
+    long unpackedInlineBytes(ContainerRef container) throws ObjectStoreException;
+
     /**
     * A backup in a scratch file.
     *

@@ -203,6 +203,8 @@ public interface ContainerReads extends HistoryReads {
 
     List<Cohort> openCohorts(long after, int limit);
 
+    long unpackedInlineBytes();
+
     List<Intent> openIntents(Optional<IntentId> after, int limit);
 
     /** Nodes of format 25 do not answer this query, so only a member of the bucket's group may make it. */

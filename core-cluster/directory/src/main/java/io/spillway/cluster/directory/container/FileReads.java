@@ -403,6 +403,11 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     }
 
     @Override
+    public long unpackedInlineBytes() {
+        return IntentTable.unpackedInlineBytes(file);
+    }
+
+    @Override
     public List<Cohort> openCohorts(long after, int limit) {
         return Cohorts.open(file, after, limit);
     }

@@ -263,6 +263,14 @@ final class IntentTable {
                 later.stream().min(Comparator.naturalOrder()));
     }
 
+    /** Adds up the inline bytes that have no pack yet, among the open intents that were planned last. */
+    static long unpackedInlineBytes(Database file) {
+        return file.one("""
+                SELECT coalesce(sum(m.length), 0) FROM metachunk m WHERE m.body IS NOT NULL AND m.pack IS NULL
+                  AND m.owner IN (SELECT version FROM intent WHERE open=1 ORDER BY id DESC LIMIT 4096)""",
+                row -> row.number(1)).orElseThrow();
+    }
+
     /** Whether an open recall writes its chunks under this id; only rows that mention the id are taken apart. */
     static boolean isRecalledBy(Transaction tx, WriteId write) {
         return tx.header().openIntents > 0

@@ -83,6 +83,13 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     }
 
     @Override
+    public long unpackedInlineBytes(ContainerRef container) throws ObjectStoreException {
+        return router.level().isAtLeast(FormatLevel.V26)
+                ? router.read(container, ContainerReads::unpackedInlineBytes)
+                : 0;
+    }
+
+    @Override
     public Instant date() {
         return Instant.ofEpochMilli(router.time().commitTime());
     }

@@ -234,6 +234,15 @@ class BatchCommandsTest {
         assertThat(first.next()).contains(first.intents().get(1).id());
     }
 
+    @Test
+    void inlineBytesCountAsUnpackedFromThePlanToTheCommit() {
+        List<CommitObject> objects = bucket.objects("a", 6);
+        bucket.importAll(objects);
+        bucket.commit(bucket.plan(objects.subList(0, 4), TIER).subList(0, 2), "pack");
+
+        assertThat(bucket.file.read(ContainerReads::unpackedInlineBytes)).isEqualTo(BatchedBucket.SIZE);
+    }
+
     private static List<Location> locations(ContainerFile file, List<CommitObject> objects) {
         return file.read(reads -> reads.only(objects.stream().map(CommitObject::version).toList())).stream()
                 .map(row -> row.orElseThrow().location()).toList();
