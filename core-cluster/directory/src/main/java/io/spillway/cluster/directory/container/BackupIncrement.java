@@ -46,7 +46,7 @@ public final class BackupIncrement {
             Progress progress = Progress.MORE;
             for (long next = start.get(); progress == Progress.MORE; next += STEP) {
                 long after = next;
-                progress = file.step(reader, _ -> true, _ -> copyPage(reader, tables, after));
+                progress = file.step(reader, _ -> true, _ -> copyPage(reader, tables, after, inline));
             }
             if (inline instanceof InlineObjects.Unheld) {
                 // Holds are evaluated on the increment, by queries that join several tables.
@@ -68,7 +68,7 @@ public final class BackupIncrement {
         MORE, DONE, TRIMMED
     }
 
-    private static Progress copyPage(Database reader, List<Table> tables, long after) {
+    private static Progress copyPage(Database reader, List<Table> tables, long after, InlineObjects inline) {
         if (BackupJournal.first(reader) > after || !BackupJournal.isRunning(reader)) {
             return Progress.TRIMMED;
         }
@@ -80,6 +80,14 @@ public final class BackupIncrement {
         reader.update("""
                 INSERT INTO page SELECT 'body', m.body, 0, 0 FROM page p CROSS JOIN metachunk m
                   ON m.owner=p.k1 AND m.idx=p.k2 WHERE p.tbl='metachunk' AND m.body IS NOT NULL AND m.pack IS NULL""");
+        if (inline instanceof InlineObjects.Unheld) {
+            // A recall or a revoked move brings the body of an old version. Holds also need its unchanged facts.
+            for (String facts : List.of("attributes", "heat")) {
+                reader.update("""
+                        INSERT INTO page SELECT ?, m.owner, 0, 0 FROM page p CROSS JOIN metachunk m
+                          ON m.owner=p.k1 AND m.idx=p.k2 WHERE p.tbl='metachunk' AND m.body IS NOT NULL""", facts);
+            }
+        }
         reader.update("INSERT OR IGNORE INTO copy.changed SELECT * FROM page");
         for (Table table : listed(reader, tables, "page")) {
             define(reader, table);

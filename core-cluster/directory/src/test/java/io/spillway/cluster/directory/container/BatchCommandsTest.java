@@ -1,9 +1,11 @@
 package io.spillway.cluster.directory.container;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -12,7 +14,9 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.api.transition.DueIntents;
@@ -27,6 +31,7 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.engine.Writes;
+import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.DirectoryCounters;
 import io.spillway.cluster.directory.sqlite.Table;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +144,32 @@ class BatchCommandsTest {
         assertThat(rows(bucket, "journal")).hasSize(1);
         assertThat(BackupIncrement.write(bucket.file, mark + 1, folder.resolve("second"), Long.MAX_VALUE,
                 new InlineObjects.All())).isFalse();
+    }
+
+    @Test
+    void anIncrementJudgesHoldsOfRecalledInlineObjectsByAllTheirFacts() throws IOException {
+        List<CommitObject> objects = bucket.tiered("a", 4);
+        for (CommitObject object : objects) {
+            ObjectKey key = object.head().key();
+            bucket.apply(new ObjectCommand.UpdateAttributes(REF, key, object.version(), ObjectAttributes.NONE,
+                    new ObjectAttributes(Map.of(), Map.of("name", key.value()))));
+            bucket.apply(new TieringCommand.CountReads(REF,
+                    List.of(new TieringCommand.ReadCount(key, object.version(), NOW, 1))));
+        }
+        bucket.time = NOW.plusSeconds(1);
+        bucket.recall(bucket.fetch(objects));
+        var hold = new InlineObjects.Unheld("hold",
+                (version, _) -> version.metadata().containsValue("a1") && version.reads().isPresent());
+        Path increment = folder.resolve("increment");
+
+        assertThat(BackupIncrement.write(bucket.file, bucket.time.toEpochMilli(), increment, Long.MAX_VALUE, hold))
+                .isTrue();
+        InlineBodies.withhold(increment, hold);
+
+        try (Database file = Database.open(increment, ContainerSchema.FORMAT)) {
+            assertThat(file.all("SELECT length(bytes) FROM body ORDER BY id", row -> row.integer(1))).containsExactly(0,
+                    BatchedBucket.SIZE);
+        }
     }
 
     @Test

@@ -57,6 +57,7 @@ final class BatchedBucket implements AutoCloseable {
     final Writes writes = new Writes(random);
     private final FormatLevel level;
     private long index;
+    Instant time = NOW;
 
     BatchedBucket(Path path, FormatLevel level) {
         this.level = level;
@@ -67,7 +68,7 @@ final class BatchedBucket implements AutoCloseable {
     }
 
     Outcome apply(ContainerCommand command) {
-        var operation = new Operation(new OperationId("%032x".formatted(++index)), NOW, command).at(level);
+        var operation = new Operation(new OperationId("%032x".formatted(++index)), time, command).at(level);
         return CommandCodec.decodeOutcome(file.apply(new LogPosition(1, index),
                 List.of(CommandCodec.decodeOperation(CommandCodec.encode(operation)))).outcomes().getFirst());
     }
