@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -144,9 +143,7 @@ public final class ArchiveRestores {
         if (find(subject).isPresent()) {
             return true;
         }
-        List<String> members = TargetRecords.members(copy.target());
-        if (members.stream().flatMap(name -> targets.find(name).stream())
-                .noneMatch(member -> ObjectStat.mayArchive(member.storageClass()))) {
+        if (!hasArchiveClass(copy.target())) {
             return false;
         }
         Held held = held(subject);
@@ -161,6 +158,12 @@ public final class ArchiveRestores {
             throw new ObjectStoreException.Unavailable("target " + copy.target() + ": " + e.getMessage(), REFUSED, e)
                     .inTarget(copy.target());
         }
+    }
+
+    /** Whether a target, or a member of a pair, stores new objects in a class that may need a restore. */
+    public boolean hasArchiveClass(String target) {
+        return TargetRecords.members(target).stream().flatMap(name -> targets.find(name).stream())
+                .anyMatch(member -> ObjectStat.mayArchive(member.storageClass()));
     }
 
     private boolean prepare(Subject subject) throws ObjectStoreException {

@@ -20,7 +20,7 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.backup.BackupMaker;
-import io.spillway.tier.move.MoveOut;
+import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.run.ProtectedBuckets;
@@ -48,14 +48,14 @@ public final class PackMerges {
 
     private final ProtectedBuckets buckets;
     private final RemoteObjects objects;
-    private final MoveOut moves;
+    private final MovePipeline moves;
     private final BackupMaker backups;
     private final TargetCircuitBreaker breaker;
     private final InstantSource clock;
     /** The id of the last pack that is done with, for each protected bucket. */
     private final Map<ContainerRef, Long> passed = new HashMap<>();
 
-    public PackMerges(ProtectedBuckets buckets, RemoteObjects objects, MoveOut moves, BackupMaker backups,
+    public PackMerges(ProtectedBuckets buckets, RemoteObjects objects, MovePipeline moves, BackupMaker backups,
             TargetCircuitBreaker breaker, InstantSource clock) {
         this.buckets = buckets;
         this.objects = objects;
@@ -71,7 +71,7 @@ public final class PackMerges {
         for (ProtectedBuckets.Bucket bucket : all) {
             Target target = bucket.target();
             try {
-                if (moves.packs(target.name()) && buckets.targets().evacuation(target.name()).isEmpty()
+                if (moves.admission().usesPacks(target.name()) && buckets.targets().evacuation(target.name()).isEmpty()
                         && !ObjectStat.isArchive(target.storageClass()) && breaker.admits(target)) {
                     look(bucket);
                 }
@@ -132,7 +132,7 @@ public final class PackMerges {
     }
 
     private boolean isSmall(Target target, Held pack) {
-        PackLimits limits = moves.limits(target.name());
+        PackLimits limits = moves.admission().limits(target.name());
         return pack.versions() > 0 && pack.versions() <= limits.objects() / FRACTION
                 && pack.object().length() <= limits.bytes() / FRACTION && pack.proof().doubt().isEmpty()
                 && target.own(pack.object()).equals(Optional.of(pack.object())) && name(target, pack).isPresent()
@@ -141,7 +141,7 @@ public final class PackMerges {
 
     /** The first packs that fit one together, and have the same encryption key. */
     private List<Held> group(Target target, List<Held> small) {
-        PackLimits limits = moves.limits(target.name());
+        PackLimits limits = moves.admission().limits(target.name());
         long bytes = 0;
         long versions = 0;
         int count = 0;

@@ -20,7 +20,7 @@ import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
-import io.spillway.tier.move.MoveOut;
+import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.target.Target;
 
 /**
@@ -35,7 +35,7 @@ public final class PackRewrites {
     /** Room on a disk is worth something, and its requests nothing. */
     private static final Tariff FOLDER = Tariff.disks(1, "");
 
-    private final MoveOut moves;
+    private final MovePipeline moves;
     private final Supplier<Instant> deadUntil;
     private final ArchiveRestores restores;
     private final Function<String, Optional<MovePrice>> prices;
@@ -48,7 +48,7 @@ public final class PackRewrites {
      * @param prices by target
      * @param grace for which a pack stays after its rewrite
      */
-    public PackRewrites(MoveOut moves, Supplier<Instant> deadUntil, ArchiveRestores restores,
+    public PackRewrites(MovePipeline moves, Supplier<Instant> deadUntil, ArchiveRestores restores,
             Function<String, Optional<MovePrice>> prices,
             Duration grace, AlarmBook alarms) {
         this.moves = moves;
@@ -87,9 +87,9 @@ public final class PackRewrites {
         places.acquireUninterruptibly();
         try {
             try {
-                return moves.repack(target, container, pack);
+                return moves.compact(target, container, pack);
             } catch (CloudException.Archived _) {
-                return restores.prepare(pack) && moves.repack(target, container, pack);
+                return restores.prepare(pack) && moves.compact(target, container, pack);
             }
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);

@@ -1,10 +1,9 @@
 package io.spillway.tier.engine;
 
+import java.nio.file.Path;
 import java.time.Clock;
 
 import io.spillway.cluster.api.job.JobRunner;
-import io.spillway.cluster.api.object.ObjectStat;
-import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
@@ -25,17 +24,19 @@ import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.evidence.Segments;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.journal.PlanNotices;
+import io.spillway.tier.move.Admission;
 import io.spillway.tier.move.Attempts;
-import io.spillway.tier.move.CopyMover;
-import io.spillway.tier.move.MoveContext;
-import io.spillway.tier.move.MoveOut;
-import io.spillway.tier.move.Packer;
+import io.spillway.tier.move.Committer;
+import io.spillway.tier.move.MovePipeline;
+import io.spillway.tier.move.RecallWriter;
+import io.spillway.tier.move.SourceReader;
+import io.spillway.tier.move.Uploader;
+import io.spillway.tier.move.VersionStore;
 import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.proof.FormerCopies;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests;
 import io.spillway.tier.recall.RecallWalk;
-import io.spillway.tier.recall.Recaller;
 import io.spillway.tier.recall.RequestedRecalls;
 import io.spillway.tier.release.Releaser;
 import io.spillway.tier.retention.HistoryLocks;
@@ -49,11 +50,9 @@ import io.spillway.tier.run.Spending;
 import io.spillway.tier.schedule.PendingRestores;
 import io.spillway.tier.target.TargetCircuitBreaker;
 import io.spillway.tier.target.TargetWatch;
-import io.spillway.tier.target.Targets;
 
 /** The engine's parts, put together. */
-public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal journal, MoveOut moves,
-        Recaller recalls,
+public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal journal, MovePipeline moves,
         BackupMaker backups, Releaser releaser, RemoteCollector collector, PolicyGate gate, PressureRelief relief,
         Spending spending, ExpiryBrakeAlarms brakes, TargetWatch watch, Evacuator evacuator, RestoresAhead ahead,
         PairedCopies copies,
@@ -76,18 +75,19 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 ports.store().pool().use(), System::nanoTime);
         var notices = new PlanNotices(peers);
         var journal = new IntentJournal(directory.transitions(), failpoints, tools.random(), clock, clients, notices);
-        var packer = new Packer(node.cluster(), directory.candidates(), directory.metachunks(),
-                ports.store().objects(), ports.store().chunks(), clock, node.scratch().resolve("moves"));
+        Path scratch = node.scratch().resolve("moves");
+        var versions = new VersionStore(node.cluster(), directory.candidates(), directory.metachunks(),
+                ports.store().objects(), ports.store().chunks());
         var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), peers,
                 ports.store().pool(), clock);
         var restores = new ArchiveRestores(ports.targets(), alarms, clock, directory.texts());
-        var context = new MoveContext(journal, packer,
-                new Attempts(node.cluster(), node.turn(), clock, tools.random()), gate, clients,
-                settings.move(), failpoints, directory.time());
-        var moves = new MoveOut(context, ports.targets(), breaker, alarms, restores);
-        var recalls = new Recaller(journal, ports.store().chunks(), directory.metachunks(),
-                new Recaller.Source(directory.candidates(), ports.store().objects(), restores, moves),
-                new Recaller.Tools(node.turn()::epoch, alarms, clock, failpoints));
+        var reader = new SourceReader(versions, ports.targets(), breaker, restores, clients);
+        var moves = new MovePipeline(new Admission(ports.targets(), breaker, settings.move().packs(), scratch), reader,
+                new Uploader(new Attempts(node.cluster(), node.turn(), clock, tools.random()), journal, clients,
+                        settings.move(), failpoints, directory.time()),
+                new Committer(journal, gate, settings.move(), directory.time()),
+                new RecallWriter(reader, journal, directory.levels(), node.turn()::epoch, alarms, failpoints), alarms,
+                scratch);
         var former = new FormerCopies(directory.objects(), ports.targets(), clock);
         var watch = new TargetWatch(ports.targets(), breaker, alarms,
                 new TargetWatch.Directory(directory.candidates(), directory.transitions(), directory.metachunks()),
@@ -97,11 +97,11 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 new Segments(directory.candidates(), ports.store().largeObjects()), ports.store().objects(), alarms,
                 ports.store().destroyedKeys());
         var requests = new RecallRequests(directory.candidates(), directory.transitions(), journal,
-                readability, former, recalls);
+                readability, former, versions, restores);
         var jobs = new RecallJobs(
                 new RecallWalk(directory.candidates(), directory.transitions(), ports.policies(), readability),
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, planned),
-                moves::limits, name -> breaker.outage(ports.targets(), name), directory.levels(),
+                moves.admission()::limits, name -> breaker.outage(ports.targets(), name), directory.levels(),
                 new JobRunner.Host(directory.texts(), node.turn()::isOurs, clock), tools.random());
         var backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
                 new InlineHolds(ports.policies(), ports.targets(), directory.levels(), peers, clock)::of,
@@ -124,7 +124,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
         var backupCheck = new BackupCheck(backups, directory.backups(), ports.targets(), breaker, alarms,
                 directory.texts(), node.cluster(), clock);
         var collector = new RemoteCollector(ports.led().garbage(), backups,
-                new PackRewrites(moves, context::deadUntil, restores, ports.policies()::price,
+                new PackRewrites(moves, moves.committer()::compactionDue, restores, ports.policies()::price,
                         settings.collect().grace(), alarms),
                 locks,
                 ports.targets(), breaker,
@@ -136,7 +136,7 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 directory.time());
         var evacuator = new Evacuator(ledRows, journal, ports.store().chunks(), ports.targets(), breaker);
         var copies = new PairedCopies(ledRows, directory.garbage(), ports.targets(),
-                new CopyMover(context, restores, breaker), backups);
+                moves, backups);
         var ahead = new RestoresAhead(rows, directory.metachunks(), ports.targets(), restores);
         var auditor = new Auditor(new AuditPorts(directory.objects(), directory.candidates(), directory.transitions(),
                 directory.garbage(), directory.metachunks(), ports.store().objects(), ports.store().chunks(), journal,
@@ -146,17 +146,12 @@ public record EngineParts(AlarmBook alarms, TargetCircuitBreaker breaker, Intent
                 directory.queue(), backupCheck),
                 settings.audit(),
                 settings.move().longestUpload());
-        return new EngineParts(alarms, breaker, journal, moves, recalls, backups, releaser, collector, gate, relief,
+        return new EngineParts(alarms, breaker, journal, moves, backups, releaser, collector, gate, relief,
                 spending, new ExpiryBrakeAlarms(directory.expiry(), directory.candidates(), ports.policies(), alarms),
                 watch,
                 evacuator, ahead, copies, restores, auditor, requests, jobs,
-                new PendingRestores(restores, name -> isArchive(ports.targets(), name), clock), clients, retention,
+                new PendingRestores(restores, restores::hasArchiveClass, clock), clients, retention,
                 locks, new PackMerges(protectedBuckets, directory.objects(), moves, backups, breaker, clock), notices,
                 readability, backupCheck, new Claims(readability, directory.backups(), backupCheck, breaker));
-    }
-
-    private static boolean isArchive(Targets targets, String name) {
-        return TargetRecords.members(name).stream().flatMap(member -> targets.find(member).stream())
-                .anyMatch(member -> ObjectStat.mayArchive(member.storageClass()));
     }
 }

@@ -94,7 +94,7 @@ public final class TieringEngine implements AutoCloseable {
         this.tools = tools;
         this.parts = EngineParts.of(ports, settings, tools, wake::release);
         this.transitions = new TransitionScheduler(ports.led().transitions(), ports.directory().time(),
-                ports.node().turn(), parts.journal(), parts.moves(), parts.recalls(), parts.jobs(),
+                ports.node().turn(), parts.journal(), parts.moves(), parts.jobs(),
                 new ReleaseWorkers(ports.targets(), parts.releaser(), parts.relief(), parts.backups(), parts.breaker(),
                         wake::release),
                 parts.resting(), parts.gate(), parts.evacuator(), parts.clients(), parts.breaker(),

@@ -33,7 +33,8 @@ import io.spillway.tier.backup.Backup;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.evacuate.Evacuator.Directory;
 import io.spillway.tier.evidence.KeptVersions;
-import io.spillway.tier.move.CopyMover;
+import io.spillway.tier.move.MovePipeline;
+import io.spillway.tier.move.PairRoute;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 import io.spillway.tier.target.Targets.Evacuation;
@@ -57,17 +58,17 @@ public final class PairedCopies {
     private final Directory directory;
     private final Garbage garbage;
     private final Targets targets;
-    private final CopyMover mover;
+    private final MovePipeline pipeline;
     private final BackupMaker backups;
     /** What was to be emptied when nothing moved, and until when the next look is not worth it. */
     private Map<String, Evacuation> looked = Map.of();
     private Instant rests = Instant.MIN;
 
-    public PairedCopies(Directory directory, Garbage garbage, Targets targets, CopyMover mover, BackupMaker backups) {
+    public PairedCopies(Directory directory, Garbage garbage, Targets targets, MovePipeline pipeline, BackupMaker backups) {
         this.directory = directory;
         this.garbage = garbage;
         this.targets = targets;
-        this.mover = mover;
+        this.pipeline = pipeline;
         this.backups = backups;
     }
 
@@ -147,12 +148,12 @@ public final class PairedCopies {
             List<Future<Boolean>> moves = new ArrayList<>();
             for (Held copy : copies) {
                 moves.add(threads.submit(() -> {
-                    Optional<CopyMover.Way> way = targets.rest(gains).isEmpty()
+                    Optional<PairRoute> way = targets.rest(gains).isEmpty()
                             ? way(copy.object().target(), leaves, gains)
                             : Optional.empty();
                     try (var _ = TransferMeters.NODE.of(new TransferId(TransferId.Kind.EVACUATION, leaves, ""))
                             .begin(Work.Point.UPLOAD, copy.object().length(), 1)) {
-                        boolean moved = way.isPresent() && mover.move(container, copy, way.get(),
+                        boolean moved = way.isPresent() && way.get().move(pipeline, container, copy,
                                 used.contains(new CloudKey(copy.object().key())), cause);
                         Work.arrived(0, moved ? copy.object().length() : 0);
                         return moved;
@@ -174,7 +175,7 @@ public final class PairedCopies {
     }
 
     /** Empty if one of the targets is not there now, or the other copy is in the very target that this one is to go to. */
-    private Optional<CopyMover.Way> way(String pair, String leaves, String gains) {
+    private Optional<PairRoute> way(String pair, String leaves, String gains) {
         String stays = TargetRecords.members(pair).stream().filter(member -> !member.equals(leaves)).findFirst()
                 .orElseThrow();
         Optional<Target> from = targets.find(pair);
@@ -183,7 +184,7 @@ public final class PairedCopies {
         return stays.equals(gains) || from.isEmpty() || gaining.isEmpty() || to.isEmpty()
                 ? Optional.empty()
                 : from.get().members().stream().filter(member -> member.name().equals(leaves)).findFirst()
-                        .map(leaving -> new CopyMover.Way(from.get(), leaving, gaining.get(), to.get()));
+                        .map(leaving -> new PairRoute(from.get(), leaving, gaining.get(), to.get()));
     }
 
     /** Keys under which something of the bucket that is garbage stands in a target, or may come to. */

@@ -13,7 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -87,7 +89,7 @@ public final class IntentJournal {
     /** Plans an intent for which a client waits, so without taking turns with the engine's steps or resting after it. False if it was refused. */
     public boolean planAtOnce(ContainerRef container, Generation generation, Cause cause, Movement movement)
             throws ObjectStoreException {
-        List<Intent> planned = planSome(container, List.of(generation), cause, movement);
+        List<Intent> planned = planSome(container, List.of(generation), cause, movement, _ -> Optional.empty());
         notices.planned(container, false);
         return !planned.isEmpty();
     }
@@ -95,9 +97,15 @@ public final class IntentJournal {
     /** Plans the same for several versions, and answers the intents of those for which there was something to plan. */
     public List<Intent> plan(ContainerRef container, List<Generation> versions, Cause cause, Movement movement)
             throws ObjectStoreException {
+        return plan(container, versions, cause, movement, _ -> Optional.empty());
+    }
+
+    /** Plans moves so that files of a similar modification time share packs. */
+    public List<Intent> plan(ContainerRef container, List<Generation> versions, Cause cause, Movement movement,
+            Function<Generation, Optional<Instant>> fileTime) throws ObjectStoreException {
         List<Intent> planned = new ArrayList<>();
         inParts(Step.PLAN, versions.size(), SharedPack.MOST,
-                (from, to) -> planned.addAll(planSome(container, versions.subList(from, to), cause, movement)));
+                (from, to) -> planned.addAll(planSome(container, versions.subList(from, to), cause, movement, fileTime)));
         notices.planned(container, true);
         return planned;
     }
@@ -107,14 +115,15 @@ public final class IntentJournal {
         return transitions.latest(container, version).filter(intent -> intent.state() instanceof TransitionState.Open);
     }
 
-    private List<Intent> planSome(ContainerRef container, List<Generation> versions, Cause cause, Movement movement)
-            throws ObjectStoreException {
+    private List<Intent> planSome(ContainerRef container, List<Generation> versions, Cause cause, Movement movement,
+            Function<Generation, Optional<Instant>> fileTime) throws ObjectStoreException {
         // Ascending, so that neighbours are met as neighbours.
         List<String> ids = Stream.generate(() -> HexId.inOrderOfTime(clock.instant().toEpochMilli(), random))
                 .limit(versions.size()).sorted().toList();
         Map<IntentId, Generation> wanted = new LinkedHashMap<>();
         for (int i = 0; i < ids.size(); i++) {
-            wanted.put(new IntentId(ids.get(i)), versions.get(i));
+            int age = fileTime.apply(versions.get(i)).map(time -> AgeClass.between(time, clock.instant())).orElse(0);
+            wanted.put(new IntentId(AgeClass.tag(ids.get(i), age)), versions.get(i));
         }
         try {
             return transitions.plan(container, cause, movement, wanted);
@@ -157,6 +166,19 @@ public final class IntentJournal {
         inParts(Step.COMMIT, pack.intents().size(), SharedPack.MOST,
                 (from, to) -> committed.addAll(transitions.commit(pack.part(from, to))));
         return committed;
+    }
+
+    /** As {@link Transitions#commitRecalls}. After a lost answer, the next scan finds what is still planned. */
+    public Set<IntentId> commitRecalls(List<Transitions.LocalCopy> copies) throws ObjectStoreException {
+        Set<IntentId> recalled = new HashSet<>();
+        // Somebody waits for a recall, so it takes no turns with moves, and does not rest for clients.
+        int size = clients.areThere() ? TOGETHER : SharedPack.MOST;
+        for (var part : copies.stream().gather(Gatherers.windowFixed(size)).toList()) {
+            failpoints.before(Step.RECALL);
+            recalled.addAll(transitions.commitRecalls(part));
+            failpoints.after(Step.RECALL);
+        }
+        return recalled;
     }
 
     /** As {@link Transitions#repack}. */

@@ -1,5 +1,6 @@
 package io.spillway.tier.move;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.Arena;
@@ -19,6 +20,18 @@ import io.spillway.line.TransferMemory;
 interface PackBuffer extends AutoCloseable {
     /** Writes all bytes, and returns their number. */
     int write(ByteBuffer bytes, long position) throws IOException;
+
+    /** Copies exactly {@code length} bytes from the stream. */
+    default void write(InputStream in, long position, long length) throws IOException {
+        byte[] step = new byte[(int) Math.min(length, 64 << 10)];
+        for (long done = 0; done < length;) {
+            int read = in.readNBytes(step, 0, (int) Math.min(step.length, length - done));
+            if (read == 0) {
+                throw new EOFException("the object ended " + (length - done) + " bytes early");
+            }
+            done += write(ByteBuffer.wrap(step, 0, read), position + done);
+        }
+    }
 
     /** Ends behind the last byte that was written. */
     InputStream open(long offset);
@@ -42,7 +55,7 @@ interface PackBuffer extends AutoCloseable {
         }
     }
 
-    /** For a caller that keeps its place in the {@link PackRoom} until the buffer is closed. */
+    /** Allocates outside the transfer budget, for a caller that holds a reservation of {@link PackMemory}. */
     static PackBuffer inMemory(long capacity) {
         return new OffHeap(capacity, Optional.empty());
     }

@@ -1,15 +1,32 @@
 package io.spillway.tier.move;
 
 import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.Transitions.Advance;
 
-/** How far driving an intent has come. */
+/** The result of one attempt to move a batch. */
 public sealed interface Progress {
-    /** Nothing more is to be done for it now; its state tells the rest. */
+    /** The pipeline has nothing more to do for the intent; its state tells the outcome. */
     record Arrived(Intent intent) implements Progress {}
 
-    /** The object changed under it, or it was given up. */
+    /** The intent was abandoned, or its object changed. */
     record Dropped(String reason) implements Progress {}
 
-    /** Something outside is not ready; the intent stays as it is. */
-    record Waiting(String reason) implements Progress {}
+    /** A volume, a target or the directory is not ready. The intent stays open, and a later scan retries it. */
+    record Waiting(String reason) implements Progress {
+        Waiting(Exception cause) {
+            this(String.valueOf(cause.getMessage()));
+        }
+    }
+
+    static Progress of(Advance outcome) {
+        return switch (outcome) {
+            case Advance.Advanced(Intent next) -> next.state() instanceof TransitionState.Abandoned(String reason)
+                    ? new Dropped(reason)
+                    : new Arrived(next);
+            case Advance.Superseded(String reason) -> new Dropped(reason);
+            case Advance.Conflict(Intent stored) -> new Arrived(stored);
+            case Advance.NotBackedUp _ -> throw new IllegalStateException("only a release waits for a backup");
+        };
+    }
 }

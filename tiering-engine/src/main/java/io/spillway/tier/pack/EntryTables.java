@@ -80,7 +80,7 @@ final class EntryTables {
             missing = (BitSet) entry.passed.clone();
         }
         if (place.identity().stored() != place.identity().length()) {
-            return read(place.identity(), place.contentOffset());
+            return read(place.identity(), content, place.contentOffset());
         }
         missing.flip(0, entry.crcs.length);
         for (int first = missing.nextSetBit(0); first >= 0; first = missing.nextSetBit(missing.nextClearBit(first))) {
@@ -98,7 +98,7 @@ final class EntryTables {
         }
     }
 
-    private byte[] read(PackIdentity identity, long offset) throws IOException {
+    static byte[] read(PackIdentity identity, PackContent content, long offset) throws IOException {
         try (InputStream in = content.open(offset); BlockDecompressor decompressor = new BlockDecompressor()) {
             return PackDigest.readEntry(in, identity, decompressor, ByteBuffer.allocate(PackFormat.BLOCK_BYTES));
         }

@@ -50,17 +50,12 @@ public final class Pack implements CloudSource {
         return new Pack(layout, Optional.empty(), new EntryTables(layout, content, List.of()), content);
     }
 
-    /** Whether these are the bytes that an identity speaks of. */
-    public static boolean holds(PackIdentity identity, byte[] bytes) {
-        int[] crcs = new int[PackFormat.blocks(bytes.length)];
-        for (int block = 0; block < crcs.length; block++) {
-            int from = block * PackFormat.BLOCK_BYTES;
-            crcs[block] = PackFormat.crc(bytes, from, Math.min(PackFormat.BLOCK_BYTES, bytes.length - from));
-        }
-        return bytes.length == identity.length() && holds(identity, crcs);
+    /** Reads one uncompressed metachunk, and throws {@link PackContentException} unless it matches its identity. */
+    public static void verify(PackIdentity identity, PackContent content) throws IOException {
+        byte[] _ = EntryTables.read(identity, content, 0);
     }
 
-    /** The same by the CRC-32C of each block. */
+    /** Whether these are the block checksums of the identity's metachunk. */
     public static boolean holds(PackIdentity identity, int[] crcs) {
         return PackFormat.digest(crcs).equals(identity.blocksDigest());
     }

@@ -1,5 +1,6 @@
 package io.spillway.tier.pack;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -10,4 +11,19 @@ public interface PackBytes {
 
     /** Exactly these bytes; a stream that ends early is taken for damage. The caller closes it. */
     InputStream open(long offset, long length) throws IOException;
+
+    /** Wraps a pack that is in memory. */
+    static PackBytes of(byte[] pack) {
+        return new PackBytes() {
+            @Override
+            public long length() {
+                return pack.length;
+            }
+
+            @Override
+            public InputStream open(long offset, long length) {
+                return new ByteArrayInputStream(pack, (int) offset, (int) length);
+            }
+        };
+    }
 }

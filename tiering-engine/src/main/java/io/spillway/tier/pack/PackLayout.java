@@ -76,11 +76,15 @@ public final class PackLayout {
         return entries.stream().map(Entry::identity).map(identity -> identity.taking(identity.length())).toList();
     }
 
+    public boolean isCompressed() {
+        return entries.stream().anyMatch(entry -> entry.identity().stored() != entry.identity().length());
+    }
+
     /** Tells apart packs of the same metachunks that are compressed otherwise, in 32 hex digits. */
     public String fingerprint() {
         MessageDigest digest = Digests.sha256();
         digest.update(index());
-        if (entries.stream().anyMatch(entry -> entry.identity().stored() != entry.identity().length())) {
+        if (isCompressed()) {
             digest.update(BlockCompressor.version().getBytes(StandardCharsets.UTF_8));
         }
         return HexFormat.of().formatHex(digest.digest(), 0, 16);

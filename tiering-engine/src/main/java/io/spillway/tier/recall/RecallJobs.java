@@ -176,7 +176,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         Map<String, Amount> found = new HashMap<>(job.found());
         for (Found object : page.wanted().stream().flatMap(entry -> entry.getValue().stream()).toList()) {
             long length = object.generation().length();
-            found.merge(object.target(), object.local() && levels.current().isAtLeast(FormatLevel.V25)
+            found.merge(object.target(), object.object().local() && levels.current().isAtLeast(FormatLevel.V25)
                     ? new Amount(1, length, 0, 1, length)
                     : new Amount(1, length, share(length, packs.apply(object.target()))),
                     Amount::plus);

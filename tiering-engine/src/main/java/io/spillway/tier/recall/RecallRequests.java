@@ -1,12 +1,14 @@
 package io.spillway.tier.recall;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -21,9 +23,11 @@ import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.transition.Transitions.Advance;
+import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.move.VersionStore;
 import io.spillway.tier.proof.FormerCopies;
 import io.spillway.tier.run.IntentCounts;
 
@@ -34,7 +38,8 @@ public final class RecallRequests {
     private final IntentJournal journal;
     private final Readability readability;
     private final FormerCopies formerCopies;
-    private final Recaller recaller;
+    private final VersionStore versions;
+    private final ArchiveRestores restores;
 
     /** What came of a request. */
     public enum Answer {
@@ -51,13 +56,14 @@ public final class RecallRequests {
     }
 
     public RecallRequests(Candidates candidates, Transitions transitions, IntentJournal journal,
-            Readability readability, FormerCopies formerCopies, Recaller recaller) {
+            Readability readability, FormerCopies formerCopies, VersionStore versions, ArchiveRestores restores) {
         this.formerCopies = formerCopies;
         this.candidates = candidates;
         this.transitions = transitions;
         this.journal = journal;
         this.readability = readability;
-        this.recaller = recaller;
+        this.versions = versions;
+        this.restores = restores;
     }
 
     /** @param speed of the restore that an object of an archive class needs first */
@@ -67,20 +73,24 @@ public final class RecallRequests {
     }
 
     /** Asks for exactly these versions, current or not, with one log entry for each target. Returns how many are not here yet. */
-    long recall(ContainerRef container, List<Generation> versions, Cause cause, Speed speed)
+    long recall(ContainerRef container, List<Candidate> objects, Cause cause, Speed speed)
             throws ObjectStoreException {
         Map<String, List<Generation>> remote = new TreeMap<>();
+        Map<String, Boolean> archives = new HashMap<>();
         long coming = 0;
-        for (Generation version : versions) {
-            Optional<Candidate> candidate = candidates.exact(container, version.key(), version.version());
-            Optional<String> target = candidate.filter(found -> !found.intended() && !found.local())
-                    .flatMap(Candidate::target);
-            // A restore is asked for right after its plan, before the driver does so at the default speed.
-            if (target.isPresent() && !recaller.mayNeedRestore(container, version)) {
-                remote.computeIfAbsent(target.get(), _ -> new ArrayList<>()).add(candidate.orElseThrow().generation());
+        for (Candidate object : objects) {
+            Generation version = object.generation();
+            if (!object.intended() && !object.local() && object.target().isPresent()) {
+                String target = object.target().get();
+                // The restore is requested before the plan, or the pipeline would request it at the default speed.
+                if (object.mayBeArchived() || archives.computeIfAbsent(target, name -> restores.hasArchiveClass(name) || restores.underWay(name) > 0)) {
+                    requestRestore(container, version, speed);
+                }
+                remote.computeIfAbsent(target, _ -> new ArrayList<>()).add(version);
                 coming++;
             } else {
-                Answer answer = recall(container, candidate, cause, speed);
+                Answer answer = recall(container, candidates.exact(container, version.key(), version.version()), cause,
+                        speed);
                 coming += answer == Answer.PLANNED || answer == Answer.BUSY ? 1 : 0;
             }
         }
@@ -119,8 +129,22 @@ public final class RecallRequests {
         if (journal.plan(container, version, cause, new Movement.Recall(from)).isEmpty()) {
             return Answer.BUSY;
         }
-        recaller.hurry(container, version, speed);
+        requestRestore(container, version, speed);
         return Answer.PLANNED;
+    }
+
+    private void requestRestore(ContainerRef container, Generation version, Speed speed) {
+        try {
+            Optional<Candidates.ContainerEntry> bucket = candidates.container(container);
+            Optional<RemoteCopy> copy = bucket.isEmpty()
+                    ? Optional.empty()
+                    : versions.findArchivedCopy(bucket.get(), version, restores);
+            if (copy.isPresent()) {
+                restores.hurry(copy.get(), speed);
+            }
+        } catch (ObjectStoreException _) {
+            // The pipeline requests the restore again when it cannot read the object.
+        }
     }
 
     private Answer takeBack(Intent open, Cause cause, Speed speed) throws ObjectStoreException {

@@ -55,13 +55,12 @@ public final class RecallWalk {
         this.transitions = transitions;
     }
 
-    /**
-     * An object in a target.
-     *
-     * @param local whether its bytes are still here too
-     * @param stays what an earlier recall has asked for
-     */
-    record Found(Generation generation, String target, boolean local, Optional<Instant> stays) {}
+    /** An object, and the target that holds it or to which the selected move took it. */
+    record Found(Candidate object, String target) {
+        Generation generation() {
+            return object.generation();
+        }
+    }
 
     /**
      * Where a walk stands.
@@ -160,7 +159,7 @@ public final class RecallWalk {
                 meant.stream().filter(version -> version.target().isEmpty()).toList()).keySet());
         Map<ContainerRef, List<Found>> segments = new HashMap<>();
         Set<Generation> seen = new HashSet<>();
-        for (Candidate version : meant) {
+        for (Candidate version : meant.stream().filter(Candidate::mayBeManifest).toList()) {
             try {
                 Segments.Content content = readability.segments().content(bucket, version.generation());
                 content.objects().forEach((home, objects) -> objects.stream()
@@ -195,7 +194,7 @@ public final class RecallWalk {
     }
 
     private static Found found(Candidate object) {
-        return new Found(object.generation(), object.target().orElseThrow(), object.local(), object.stays());
+        return new Found(object, object.target().orElseThrow());
     }
 
     private static List<Generation> staying(RecallJob job, List<Candidate> page) {
@@ -245,7 +244,6 @@ public final class RecallWalk {
     }
 
     private static Found found(Intent move, Candidate object) {
-        return new Found(move.generation(), ((Movement.Tier) move.movement()).target(),
-                object.local(), object.stays());
+        return new Found(object, ((Movement.Tier) move.movement()).target());
     }
 }

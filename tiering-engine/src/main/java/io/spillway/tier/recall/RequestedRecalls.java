@@ -17,6 +17,7 @@ import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.move.RecallWriter;
 import io.spillway.tier.recall.RecallWalk.Found;
 import io.spillway.tier.run.PolicyGate;
 
@@ -53,10 +54,10 @@ public final class RequestedRecalls {
     long ask(RecallJob job, ContainerRef container, List<Found> objects) throws ObjectStoreException {
         // Before anything moves: otherwise a run between the two would move the object out again.
         stay(job, container, objects.stream()
-                .filter(object -> job.selection().staying() || object.stays().filter(job.stays()::isBefore).isEmpty())
+                .filter(found -> job.selection().staying() || found.object().stays().filter(job.stays()::isBefore).isEmpty())
                 .map(Found::generation).toList());
         Cause cause = new Cause.ByRequest(job.id(), clock.instant());
-        long coming = requests.recall(container, objects.stream().map(Found::generation).toList(), cause, job.speed());
+        long coming = requests.recall(container, objects.stream().map(Found::object).toList(), cause, job.speed());
         planned.run();
         return coming;
     }
@@ -93,7 +94,7 @@ public final class RequestedRecalls {
         return each(job, intent -> {
             if (intent.state() instanceof Abandonable state
                     && journal.advance(Step.ABANDON, intent,
-                            state.abandon(Recaller.CANCELLED)) instanceof Transitions.Advance.Advanced
+                            state.abandon(RecallWriter.CANCELLED)) instanceof Transitions.Advance.Advanced
                     && job.stays().equals(Transitions.FOREVER)) {
                 // It remains in its target, where no rule could ever move or delete it.
                 transitions.stay(intent.container(), List.of(intent.generation()), clock.instant());

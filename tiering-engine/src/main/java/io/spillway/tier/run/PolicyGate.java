@@ -28,14 +28,13 @@ import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Place;
-import io.spillway.tier.move.CommitGate;
 import io.spillway.tier.target.Targets;
 
 /**
  * Asks the policy again at commit: the version in force must still say the same of the object as it is now, at the later
  * of now and the run's own instant. Before the local bytes go it is asked once more, for a new hold or recall.
  */
-public final class PolicyGate implements CommitGate {
+public final class PolicyGate  {
     private final PolicyVersions versions;
     private final Candidates candidates;
     private final Targets targets;
@@ -55,7 +54,7 @@ public final class PolicyGate implements CommitGate {
         this.clock = clock;
     }
 
-    @Override
+    /** Returns the intents of one container that must not be committed now, each with the reason. */
     public Map<Intent, String> objections(List<Intent> intents) throws ObjectStoreException {
         peers.awaitRoot();
         Map<Intent, String> objections = new HashMap<>();
@@ -85,7 +84,7 @@ public final class PolicyGate implements CommitGate {
         return objections;
     }
 
-    @Override
+    /** Whether the move must free space now, so that its local copy gets no grace period. */
     public boolean isUrgent(Intent intent) {
         if (intent.cause().names(Cause.ByRequest.HISTORY)) {
             return pool.isNearlyFull();

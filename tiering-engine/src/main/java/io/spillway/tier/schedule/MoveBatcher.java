@@ -1,6 +1,5 @@
 package io.spillway.tier.schedule;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,6 +14,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.tier.journal.AgeClass;
 import io.spillway.tier.move.PackLimits;
 
 /**
@@ -22,8 +22,6 @@ import io.spillway.tier.move.PackLimits;
  * run lies together in the order of its keys, and old objects apart from young ones, since they will probably die together.
  */
 final class MoveBatcher {
-    private static final Duration MONTH = Duration.ofDays(30);
-
     private final Function<String, PackLimits> limits;
     private final Predicate<String> packed;
     /** As many as there are targets. */
@@ -45,7 +43,7 @@ final class MoveBatcher {
     /**
      * What the objects of a batch have in common. Recalls are fetched together regardless of their request.
      *
-     * @param age 0 in the first month, 1 in the second, then for 2 months, for 4 and so on, so that there are few
+     * @param age combines the {@link AgeClass} of the version and that of its file; rules expire objects by either
      */
     private record BatchKey(Optional<Cause> cause, Movement movement, int age) {}
 
@@ -100,8 +98,8 @@ final class MoveBatcher {
     }
 
     private static int age(Intent intent) {
-        Duration age = Duration.between(intent.generation().version().written(), intent.planned());
-        return Long.SIZE - Long.numberOfLeadingZeros(Math.max(0, age.dividedBy(MONTH)));
+        return AgeClass.between(intent.generation().version().written(), intent.planned()) * AgeClass.COUNT
+                + AgeClass.ofFile(intent.id());
     }
 
     /** What is left, in packs that are not full. There, neighbouring ages travel together: each pack costs requests. */

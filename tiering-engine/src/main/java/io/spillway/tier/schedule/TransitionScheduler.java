@@ -24,11 +24,10 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.line.pace.Backoff;
 import io.spillway.tier.evacuate.Evacuator;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.tier.move.MoveOut;
+import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.move.Progress;
 import io.spillway.tier.pace.ClientsFirst;
 import io.spillway.tier.recall.RecallJobs;
-import io.spillway.tier.recall.Recaller;
 import io.spillway.tier.release.ReleaseCount;
 import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.target.TargetCircuitBreaker;
@@ -60,8 +59,7 @@ public final class TransitionScheduler {
     private final InstantSource time;
     private final Leadership turn;
     private final IntentJournal journal;
-    private final MoveOut moves;
-    private final Recaller recalls;
+    private final MovePipeline moves;
     private final RecallJobs jobs;
     private final ReleaseWorkers releases;
     private final PendingRestores restores;
@@ -76,7 +74,7 @@ public final class TransitionScheduler {
 
     /** Creates an idle scheduler; {@code wake} asks for the next round at once. */
     public TransitionScheduler(Transitions transitions, InstantSource time, Leadership turn, IntentJournal journal,
-            MoveOut moves, Recaller recalls, RecallJobs jobs, ReleaseWorkers releases, PendingRestores restores,
+            MovePipeline moves, RecallJobs jobs, ReleaseWorkers releases, PendingRestores restores,
             PolicyGate gate, Evacuator evacuator, ClientsFirst clients, TargetCircuitBreaker breaker, int parallelMoves,
             Executor movers, Runnable wake) {
         this.transitions = transitions;
@@ -84,7 +82,6 @@ public final class TransitionScheduler {
         this.turn = turn;
         this.journal = journal;
         this.moves = moves;
-        this.recalls = recalls;
         this.jobs = jobs;
         this.releases = releases;
         this.restores = restores;
@@ -92,7 +89,7 @@ public final class TransitionScheduler {
         this.evacuator = evacuator;
         this.clients = clients;
         this.breaker = breaker;
-        this.workers = new MoveWorkers(parallelMoves, movers, moves::toFillLine, this::runBatch, wake);
+        this.workers = new MoveWorkers(parallelMoves, movers, moves.admission()::batchesToFillLine, this::runBatch, wake);
         this.idle = newIdleContainers();
     }
 
@@ -142,7 +139,7 @@ public final class TransitionScheduler {
 
     /** Starts planned moves now, instead of when a scan meets them. It waits for their slots, but not for their end. */
     public void start(List<Intent> planned, Duration limit) throws InterruptedException {
-        var batcher = new MoveBatcher(moves::limits, moves::packs);
+        var batcher = new MoveBatcher(moves.admission()::limits, moves.admission()::usesPacks);
         List<List<Intent>> batches = new ArrayList<>();
         planned.forEach(intent -> batcher.add(intent).ifPresent(batches::add));
         batches.addAll(batcher.rest());
@@ -220,12 +217,12 @@ public final class TransitionScheduler {
         try {
             Duration most = limit.compareTo(MAX_SCAN) < 0 ? limit : MAX_SCAN;
             workers.scanBegins();
-            moves.passBegins();
+            moves.admission().beginScan();
             if (round.at().equals(OpenIntents.Position.START)) {
                 restores.roundBegins();
                 jobs.holdPaused();
             }
-            var scan = new IntentScan(workers, new MoveBatcher(moves::limits, moves::packs), releases,
+            var scan = new IntentScan(workers, new MoveBatcher(moves.admission()::limits, moves.admission()::usesPacks), releases,
                     gate, idle, restores, evacuator.paused(), dueAt, awaited, most);
             result = new ScanResult(new OpenIntents(transitions).walk(scan, round), scan.left());
         } finally {
@@ -259,7 +256,7 @@ public final class TransitionScheduler {
             case Movement.Tier _ when batch.getFirst().cause().names(Cause.ByRequest.PROTECT) ->
                 gate.waits(batch.getFirst()).isPresent()
                         ? new Progress.Waiting("its target's budget is used up")
-                        : ClientsFirst.atFullSpeed(() -> moves.drive(batch));
+                        : ClientsFirst.atFullSpeed(() -> moves.move(batch, partDone));
             case Movement.Tier _ -> {
                 clients.await(batch.size() > 1,
                         batch.stream().mapToLong(intent -> intent.generation().length()).sum(), partDone, () -> closed);
@@ -267,9 +264,9 @@ public final class TransitionScheduler {
                 yield gate.waits(batch.getFirst()).isPresent()
                         || IntentScan.isPaused(batch.getFirst(), evacuator.paused())
                                 ? new Progress.Waiting("its time is over for now")
-                                : moves.drive(batch);
+                                : moves.move(batch, partDone);
             }
-            case Movement.Recall(String from) -> recalls.drive(from, batch, partDone);
+            case Movement.Recall _ -> moves.move( batch, partDone);
         };
     }
 

@@ -146,7 +146,11 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
 
     /** A pack as it is before it is encrypted, if the name that an attempt has made tells a key. */
     public static Pack clear(CloudKey key, PackLayout layout, PackContent content) throws IOException {
-        return isEncrypted(key) ? Pack.toEncrypt(layout, content) : Pack.of(layout, content);
+        if (!isEncrypted(key)) {
+            return Pack.of(layout, content);
+        }
+        // Compressed entries are decompressed once as a check. Others are checked while they are sent.
+        return layout.isCompressed() ? Pack.toEncrypt(layout, content) : Pack.unread(layout, content);
     }
 
     public static boolean isEncrypted(CloudKey key) {

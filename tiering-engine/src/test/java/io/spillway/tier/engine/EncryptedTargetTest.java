@@ -62,7 +62,7 @@ class EncryptedTargetTest extends EngineScenario {
 
         assertThat(location()).isInstanceOf(Location.Local.class);
         assertThat(node.engine().alarms()).singleElement()
-                .satisfies(alarm -> assertThat(alarm.message()).contains("its bytes are not in order"));
+                .satisfies(alarm -> assertThat(alarm.message()).contains("its data is damaged"));
         assertThat(remoteKeys()).isEmpty();
         assertThat(node.cloud().uploads("", ListCursor.START, 10).uploads()).hasSize(1);
         node.clock().advance(TestNode.GARBAGE_GRACE.plus(TestNode.LONGEST_UPLOAD).plusHours(1));

@@ -32,11 +32,11 @@ import io.spillway.policy.price.Tariff;
 import io.spillway.policy.price.Tariff.Recall;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.Segments;
+import io.spillway.tier.move.RecallWriter;
 import io.spillway.tier.recall.RecallJob;
 import io.spillway.tier.recall.RecallJob.Amount;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests.Answer;
-import io.spillway.tier.recall.Recaller;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.target.LineSpeeds;
 import io.spillway.tiering.target.TargetRateLimit;
@@ -148,7 +148,7 @@ public final class Recalls {
             return Optional.empty();
         }
         return transitions.latest(container, candidate.get().generation())
-                .flatMap(Recaller::failure);
+                .flatMap(RecallWriter::failure);
     }
 
     /** The next keys that begin with the prefix; fewer than {@link #PAGE} are the last. */

@@ -254,6 +254,17 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     }
 
     @Override
+    public Set<IntentId> commitRecalls(List<LocalCopy> copies) throws ObjectStoreException {
+        Set<IntentId> recalled = transitions.commitRecalls(copies);
+        List<Intent> intents = copies.stream().map(LocalCopy::intent).filter(intent -> recalled.contains(intent.id()))
+                .toList();
+        intents.forEach(intent -> attribute(intent, intent.generation().length()));
+        Work.arrived(intents.size(), intents.stream().mapToLong(intent -> intent.generation().length()).sum());
+        add(HERE, new Moves(0, 0, 0, intents.size(), 0));
+        return recalled;
+    }
+
+    @Override
     public long repack(Rewritten pack) throws ObjectStoreException {
         return transitions.repack(pack);
     }

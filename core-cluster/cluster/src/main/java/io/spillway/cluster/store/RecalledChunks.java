@@ -87,10 +87,24 @@ public final class RecalledChunks implements LocalChunks {
     }
 
     @Override
-    public List<Optional<byte[]>> read(ContainerRef container, List<Generation> versions) throws ObjectStoreException {
-        List<Optional<Metachunk>> rows = directory.only(container,
-                versions.stream().map(Generation::version).toList());
-        return rows.stream().map(row -> row.flatMap(this::read)).toList();
+    public Map<Generation, byte[]> read(ContainerRef container, List<Generation> versions) {
+        if (versions.isEmpty()) {
+            return Map.of();
+        }
+        try {
+            Map<Generation, byte[]> found = new HashMap<>();
+            var rows = directory.only(container, versions.stream().map(Generation::version).toList()).iterator();
+            versions.forEach(version -> rows.next().flatMap(this::read).ifPresent(bytes -> found.put(version, bytes)));
+            return found;
+        } catch (ObjectStoreException _) {
+            // The caller then reads each version as a client would, which reports the cause.
+            return Map.of();
+        }
+    }
+
+    @Override
+    public BatchWrite beginBatch(ContainerRef container, List<Generation> versions) throws ObjectStoreException {
+        return new RecallBatchWrite(node, container(container), versions);
     }
 
     @Override

@@ -11,6 +11,15 @@ import io.spillway.cluster.api.name.VolumeId;
 
 /** Where the bytes of a metachunk are. */
 public sealed interface Location {
+    /** Returns the copy in a target, whether or not there is a local one too. */
+    default Optional<RemoteCopy> remoteCopy() {
+        return switch (this) {
+            case Remote(RemoteCopy copy) -> Optional.of(copy);
+            case Both(var _, RemoteCopy copy) -> Optional.of(copy);
+            case Near _ -> Optional.empty();
+        };
+    }
+
     /** Here: whoever reads asks no target. */
     sealed interface Near extends Location {}
 

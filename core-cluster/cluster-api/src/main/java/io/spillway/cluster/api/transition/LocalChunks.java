@@ -1,9 +1,9 @@
 package io.spillway.cluster.api.transition;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
@@ -28,9 +28,9 @@ public interface LocalChunks {
     /**
      * Reads small versions whole from local volumes, each block checked.
      *
-     * @return the bytes of each; empty for one that is gone, has several metachunks, or cannot be read here now
+     * @return the bytes of each version, unless it is gone, has several metachunks, or cannot be read here now
      */
-    List<Optional<byte[]>> read(ContainerRef container, List<Generation> versions) throws ObjectStoreException;
+    Map<Generation, byte[]> read(ContainerRef container, List<Generation> versions);
 
     /**
      * Whether some of the version's bytes were here alone, and went with a node that was restored without them. Asks the
@@ -93,4 +93,23 @@ public interface LocalChunks {
      */
     void stage(ContainerRef container, Generation generation, String writeId, int metachunk, ObjectSource bytes)
             throws ObjectStoreException, IOException;
+
+    /** Begins to write small versions. If they are never committed, the orphan sweep deletes their files. */
+    BatchWrite beginBatch(ContainerRef container, List<Generation> versions) throws ObjectStoreException;
+
+    /** Writes recalled versions of one metachunk each, inline or as their storage policies ask. Not thread-safe. */
+    interface BatchWrite extends AutoCloseable {
+        /**
+         * Reads and writes a version, without waiting for the disk.
+         *
+         * @throws IOException if the stream fails or is not the version's data, or no volume takes it; nothing is kept
+         */
+        void add(Intent intent, InputStream bytes, long length) throws IOException;
+
+        /** Waits for the disks, and returns the copies that are durable. */
+        List<Transitions.LocalCopy> sync();
+
+        @Override
+        void close();
+    }
 }

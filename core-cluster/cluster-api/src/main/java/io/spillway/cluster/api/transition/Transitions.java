@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
@@ -98,15 +99,18 @@ public interface Transitions {
      * @param storageClass that it has, and its objects from now on
      * @param formers the packs that the versions leave; several only from format level 25 on
     * @param expected and the rest as in {@link SharedPack}
-     * @param versions whose keys, with {@value #BESIDE} bytes for each, have no more than {@value #KEYS} bytes together
+     * @param versions one list of {@link #partition}
      */
     record Rewritten(ContainerRef container, String storageClass, long expected, List<RemoteObject> formers,
             RemoteObject remote, Evidence evidence, Instant deadUntil, List<Generation> versions,
             List<PackEntry> places) {
-        /** So many fit one command. */
-        public static final int KEYS = 128 << 10;
-        /** What stands there beside a key. */
-        public static final int BESIDE = 64;
+        private static final int COMMAND_BYTES = 128 << 10;
+        private static final int BYTES_BESIDE_KEY = 64;
+
+        /** Splits versions into lists that each fit one command. */
+        public static List<List<Generation>> partition(List<Generation> versions) {
+            return Batches.byWeight(versions, version -> version.key().utf8().length + BYTES_BESIDE_KEY, COMMAND_BYTES);
+        }
 
         public Rewritten {
             formers = List.copyOf(formers);
@@ -141,6 +145,18 @@ public interface Transitions {
             versions = List.copyOf(versions);
         }
     }
+
+    /**
+     * Points versions of one container at their recalled copies, and makes their intents {@code Recalled}. Needs format
+     * level 26.
+     *
+     * @return the intents that were still planned and whose versions are unchanged; the other copies become garbage
+     */
+    Set<IntentId> commitRecalls(List<LocalCopy> copies) throws ObjectStoreException;
+
+    /** The verified and durable data of a version that is one metachunk. */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    record LocalCopy(Intent intent, String writeId, long length, byte[] blockChecksums, Location location) {}
 
     /**
      * Releases committed intents of one container, as {@link #advance} does with one.

@@ -1,15 +1,22 @@
 package io.spillway.cluster.directory.engine;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Metachunks;
 
 /** How versions are cut, for those who move their bytes. */
 final class DirectoryMetachunks implements Metachunks {
+    /** Keeps each read transaction short. */
+    private static final int PAGE = 512;
+
     private final DirectoryRouter router;
 
     DirectoryMetachunks(DirectoryRouter router) {
@@ -22,5 +29,18 @@ final class DirectoryMetachunks implements Metachunks {
                 .map(metachunks -> metachunks.stream()
                         .map(stored -> new Metachunk(stored.length(), stored.blocks().digest(), stored.location()))
                         .toList());
+    }
+
+    @Override
+    public Map<Generation, RemoteCopy> remoteCopies(ContainerRef container, List<Generation> versions)
+            throws ObjectStoreException {
+        Map<Generation, RemoteCopy> copies = new LinkedHashMap<>();
+        for (List<Generation> page : versions.stream().gather(Gatherers.windowFixed(PAGE)).toList()) {
+            var rows = router.read(container, reads -> reads.only(page.stream().map(Generation::version).toList()))
+                    .iterator();
+            page.forEach(version -> rows.next().flatMap(row -> row.location().remoteCopy())
+                    .ifPresent(copy -> copies.put(version, copy)));
+        }
+        return copies;
     }
 }

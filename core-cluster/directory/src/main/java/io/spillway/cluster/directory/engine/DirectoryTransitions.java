@@ -2,12 +2,14 @@ package io.spillway.cluster.directory.engine;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
@@ -23,10 +25,13 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.transition.Transitions.Advance;
+import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.ContainerCommand;
+import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Outcome.Taken;
 import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.TieringCommand.AdvanceIntent;
 import io.spillway.cluster.directory.TieringCommand.ChangeStoragePolicy;
 import io.spillway.cluster.directory.TieringCommand.CommitPack;
@@ -40,6 +45,8 @@ import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.TieringCommand.ReleaseIntents;
 import io.spillway.cluster.directory.TieringCommand.Repack;
 import io.spillway.cluster.directory.TieringCommand.Stay;
+import io.spillway.cluster.directory.WriteId;
+import io.spillway.functions.trigger.Batches;
 
 /** The journal of transitions over the intent rows of the container files. */
 final class DirectoryTransitions implements Transitions {
@@ -62,21 +69,15 @@ final class DirectoryTransitions implements Transitions {
     public List<Intent> plan(ContainerRef container, Cause cause, Movement movement,
             Map<IntentId, Generation> versions) throws ObjectStoreException {
         List<Intent> planned = new ArrayList<>();
-        List<Plan> some = new ArrayList<>();
-        int bytes = 0;
-        for (Map.Entry<IntentId, Generation> version : versions.entrySet()) {
-            some.add(new Plan(version.getKey(), version.getValue()));
-            bytes += PLAN_BYTES + version.getValue().key().utf8().length;
-            if (bytes > COMMAND_BYTES) {
-                planned.addAll(plan(new PlanIntents(container, cause, movement, some)));
-                some.clear();
-                bytes = 0;
-            }
-        }
-        if (!some.isEmpty()) {
-            planned.addAll(plan(new PlanIntents(container, cause, movement, some)));
+        List<Plan> plans = versions.entrySet().stream().map(each -> new Plan(each.getKey(), each.getValue())).toList();
+        for (List<Plan> part : Batches.byWeight(plans, plan -> weigh(plan.generation()), COMMAND_BYTES)) {
+            planned.addAll(plan(new PlanIntents(container, cause, movement, part)));
         }
         return planned;
+    }
+
+    private static long weigh(Generation version) {
+        return PLAN_BYTES + version.key().utf8().length;
     }
 
     private List<Intent> plan(PlanIntents command) throws ObjectStoreException {
@@ -155,6 +156,24 @@ final class DirectoryTransitions implements Transitions {
     }
 
     @Override
+    public Set<IntentId> commitRecalls(List<LocalCopy> copies) throws ObjectStoreException {
+        Set<IntentId> recalled = new HashSet<>();
+        for (List<LocalCopy> part : Batches.byWeight(copies, DirectoryTransitions::weighCopy, COMMAND_BYTES)) {
+            recalled.addAll(taken(new TieringCommand.CommitRecalls(part.getFirst().intent().container(), part.stream()
+                    .map(copy -> new TieringCommand.RecalledVersion(copy.intent().id(), new WriteId(copy.writeId()),
+                            new Metachunk(0, 0, copy.length(), new BlockCrcs(copy.blockChecksums()), copy.location())))
+                    .toList(), router.settings().graces())).intents());
+        }
+        return recalled;
+    }
+
+    /** Estimates the bytes of a copy in a command. A parity fragment has checksums of its own. */
+    private static long weighCopy(LocalCopy copy) {
+        long entry = PLAN_BYTES + copy.blockChecksums().length;
+        return entry + (copy.location() instanceof Location.Local(var files) ? files.size() * entry : copy.length());
+    }
+
+    @Override
     public Set<IntentId> release(List<Intent> committed, Evidence again) throws ObjectStoreException {
         String remoteKey = ((TransitionState.Committed) committed.getFirst().state()).remote().key();
         return Set.copyOf(taken(new ReleaseIntents(committed.getFirst().container(),
@@ -174,8 +193,7 @@ final class DirectoryTransitions implements Transitions {
 
     @Override
     public void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
-        for (int from = 0; from < versions.size(); from += STAYS) {
-            var some = versions.subList(from, Math.min(from + STAYS, versions.size()));
+        for (List<Generation> some : Batches.byWeight(versions, DirectoryTransitions::weigh, COMMAND_BYTES)) {
             Outcome outcome = router.propose(new Stay(container, some, until));
             if (!(outcome instanceof Outcome.Done || outcome instanceof Outcome.Refused(Refusal.NoSuchContainer _))) {
                 throw unexpected(outcome);

@@ -1,4 +1,4 @@
-package io.spillway.tier.recall;
+package io.spillway.tier.move;
 
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,0 +1,115 @@
+package io.spillway.tier.move;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cloud.api.CloudKey;
+import io.spillway.cloud.api.CloudRef;
+import io.spillway.cloud.api.CloudSource;
+import io.spillway.cloud.api.StoredObject;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.api.transition.TransitionState.Attempt;
+import io.spillway.cluster.api.transition.TransitionState.Evidence;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.api.transition.Transitions.MovedCopy;
+import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.target.Target;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Evacuates one of the two copies of a remote object. The stored bytes pass through the pipeline unchanged and keep
+ * their key, so that the other copy can stay. Pointers name two whole copies at every moment.
+ *
+ * @param from the pair that holds the object now
+ * @param source the member of that pair that is evacuated
+ * @param destination the target that replaces that member
+ * @param to the resulting pair
+ */
+public record PairRoute(Target from, Target source, Target destination, Target to) {
+    private static final Logger LOG = LoggerFactory.getLogger(PairRoute.class);
+
+    /**
+     * Moves a copy. Plans ordinary moves of its versions instead if the destination requires an encryption that the
+     * copy lacks, or may have held its key before: a key is never used twice.
+     *
+     * @return false if it must be retried later
+     */
+    public boolean move(MovePipeline pipeline, ContainerEntry container, Held pack, boolean keyWasUsed, Cause cause)
+            throws ObjectStoreException {
+        SourceReader reader = pipeline.reader();
+        try {
+            List<Generation> live = new PackContents(reader.versions(), container.ref(), from, pack.object())
+                    .listLive();
+            if (!reader.breaker().admits(destination)) {
+                return false;
+            }
+            try {
+                if (keyWasUsed || !prepareEncryption(container, pack.object())) {
+                    return !pipeline.committer().journal().plan(container.ref(), live, cause, new Movement.Tier(
+                            to.name(), to.fingerprint(), to.storageClass(), Duration.ZERO, Optional.of(from.name())))
+                            .isEmpty();
+                }
+                boolean moved = copyAndCommit(pipeline.uploader(), container.ref(), pack, live);
+                reader.breaker().worked(destination);
+                return moved;
+            } catch (CloudException e) {
+                reader.breaker().failed(destination, e);
+            }
+        } catch (CloudException | IOException e) {
+            if (e instanceof CloudException.Archived || e.getCause() instanceof CloudException.Archived) {
+                boolean _ = reader.restores().prepare(pack.object());
+            } else {
+                LOG.warn("a copy of {} in target {} moves later: {}", pack.object().key(), from.name(), e.getMessage());
+            }
+        }
+        return false;
+    }
+
+    /** Stores the account's key in the destination if the pack needs it. Returns false for unwanted plaintext. */
+    private boolean prepareEncryption(ContainerEntry container, RemoteObject pack) throws CloudException, IOException {
+        boolean encrypted = Target.isEncrypted(new CloudKey(pack.key()));
+        if (encrypted) {
+            destination.keys().hold(container.account());
+        }
+        return encrypted || to.keys().of(container.account()).isEmpty();
+    }
+
+    private boolean copyAndCommit(Uploader uploader, ContainerRef container, Held pack, List<Generation> live)
+            throws ObjectStoreException, CloudException, IOException {
+        RemoteObject former = pack.object();
+        CloudKey key = new CloudKey(former.key());
+        destination.ownership().prove();
+        Attempt attempt = uploader.attempts().copy(destination, key);
+        CloudSource bytes = from.stored(former);
+        long note = uploader.upload(container, destination, attempt, bytes).note();
+        StoredObject both = to.store().stat(CloudRef.newest(key));
+        RemoteObject remote = to.remote(both, former.length(), former.crc32c());
+        Evidence evidence = Proofs.compare(both, remote, () -> bytes, uploader.now());
+        return uploader.journal().moveCopy(new MovedCopy(container, pack.id(), note, attempt, former, remote,
+                findObsoleteCopy(former), to.storageClass(), evidence, live));
+    }
+
+    /** Finds the copy in the source, which has a newer version than the pointer if a repair has rewritten it. */
+    private RemoteObject findObsoleteCopy(RemoteObject paired) {
+        RemoteObject own = source.own(paired).orElseThrow();
+        try {
+            StoredObject newest = source.store().recorded(CloudRef.newest(source.cloudKey(own.key())));
+            return newest.length() == own.length() && newest.evidence().equals(source.evidence(paired))
+                    ? source.remote(newest, own.length(), own.crc32c())
+                    : own;
+        } catch (CloudException _) {
+            // The source may be evacuated because it no longer answers.
+            return own;
+        }
+    }
+}
