@@ -40,11 +40,11 @@ final class Batch implements AutoCloseable {
         return buffers.getLast();
     }
 
-    /** Whether the version's volume or target is offline or archived, so that a later batch should take it. */
+    /** Whether a volume or target is offline, full or archived, so that a later batch should take the version. */
     boolean isDeferred(Generation version) {
-        IOException failure = failures.get(version);
-        return awaitingRestore.contains(version)
-                || failure != null && failure.getCause() instanceof ObjectStoreException.Unavailable;
+        Throwable cause = failures.containsKey(version) ? failures.get(version).getCause() : null;
+        return awaitingRestore.contains(version) || cause instanceof ObjectStoreException.Unavailable
+                || cause instanceof ObjectStoreException.InsufficientStorage;
     }
 
     void discardDownloads() throws IOException {

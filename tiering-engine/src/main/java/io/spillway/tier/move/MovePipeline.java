@@ -112,7 +112,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         if (source.filter(admission::isSourcePaused).isPresent()) {
             return new Progress.Waiting("its source target is paused");
         }
-        List<Generation> versions = intents.stream().map(Intent::generation).toList();
+        List<Generation> versions = intents.stream().map(Intent::generation).distinct().toList();
         Batch batch = admission.openBatch(container, Admission.Direction.TO, target.name());
         Set<IntentId> done = Set.of();
         try (batch) {

@@ -158,13 +158,17 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
 
     private void deliver(Batch batch, Batch.Item item, Sink sink) throws ObjectStoreException {
         try {
-            sink.add(item);
-        } catch (IOException _) {
             try {
-                sink.add(readAsClient(batch, item.version()));
+                sink.add(item);
             } catch (IOException e) {
-                batch.failures.put(item.version(), e);
+                // If the store itself has named the fault, another read would not help.
+                if (e.getCause() instanceof ObjectStoreException) {
+                    throw e;
+                }
+                sink.add(readAsClient(batch, item.version()));
             }
+        } catch (IOException e) {
+            batch.failures.put(item.version(), e);
         }
     }
 

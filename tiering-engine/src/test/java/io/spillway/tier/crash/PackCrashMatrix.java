@@ -19,6 +19,7 @@ import io.spillway.cloud.api.Generation;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -75,6 +76,25 @@ public abstract class PackCrashMatrix extends CrashMatrix {
             void tell(TestNode node) throws Exception {
                 node.haveClients();
                 MOVE.tell(node);
+            }
+        },
+        /** The objects of a pack are recalled as one batch. One stays, so that the pack is still needed. */
+        RECALL(Step.STORE, Step.RECALL) {
+            @Override
+            void begin(TestNode node, Ledger ledger) throws Exception {
+                MOVE.tell(node);
+            }
+
+            @Override
+            void tell(TestNode node) throws Exception {
+                List<String> keys = node.list().stream().filter(key -> !key.equals("small-0")).toList();
+                for (String key : keys) {
+                    node.engine().recall(node.bucket().ref(), new ObjectKey(key), "test");
+                }
+                assertThat(node.settle(node.clock().instant())).isTrue();
+                for (String key : keys) {
+                    assertThat(copy(node, key)).as(key).isEmpty();
+                }
             }
         },
         /** The target has lost a pack before the release, so its objects move anew. */

@@ -26,8 +26,10 @@ import io.spillway.cluster.api.object.PendingVersion;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.cluster.placement.Placement;
 import io.spillway.cluster.placement.StoragePolicies;
+import io.spillway.cluster.placement.StoragePolicy;
 
 /**
  * This node as the reads and writes of its store use it.
@@ -128,5 +130,13 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
                 directory.levels().require(FormatLevel.V24, "The checksum algorithm " + algorithm);
             }
         }
+    }
+
+    /** Whether an object of this length stays in its bucket's file, which must have as many copies as its policy. */
+    boolean storesInline(StoragePolicy policy, long length) {
+        int nodes = conscience.nodes();
+        return length <= settings.inlineBytes()
+                && policy.asCopies(nodes).security().volumes() <= Math.min(nodes, GroupPlanner.GROUP_SIZE)
+                && inlineRoom.getAsBoolean();
     }
 }
