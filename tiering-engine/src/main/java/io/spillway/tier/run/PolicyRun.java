@@ -1,6 +1,7 @@
 package io.spillway.tier.run;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
@@ -264,30 +266,33 @@ public final class PolicyRun {
     }
 
     /** An intent that the run wants, and the count of the rule that wants it. */
-    private record Wanted(Generation generation, Cause cause, Movement movement, RuleTally tally) {}
+    private record Wanted(Generation generation, Cause cause, Movement movement, RuleTally tally,
+            Optional<Instant> fileTime) {}
 
     /** What the intents of one command have in common. */
     private record Way(Cause cause, Movement movement, RuleTally tally) {}
 
     private void plan(ContainerRef container, List<Wanted> page) throws ObjectStoreException {
-        Map<Way, List<Generation>> ways = new LinkedHashMap<>();
+        Map<Way, Map<Generation, Optional<Instant>>> ways = new LinkedHashMap<>();
         for (Wanted wanted : page) {
-            ways.computeIfAbsent(new Way(wanted.cause(), wanted.movement(), wanted.tally()), _ -> new ArrayList<>())
-                    .add(wanted.generation());
+            ways.computeIfAbsent(new Way(wanted.cause(), wanted.movement(), wanted.tally()), _ -> new LinkedHashMap<>())
+                    .put(wanted.generation(), wanted.fileTime());
         }
-        for (Map.Entry<Way, List<Generation>> way : ways.entrySet()) {
-            List<Intent> planned = plan(container, way.getKey(), way.getValue());
-            if (withCopies.isPresent() && planned.size() < way.getValue().size()) {
+        for (var way : ways.entrySet()) {
+            Map<Generation, Optional<Instant>> unplanned = way.getValue();
+            plan(container, way.getKey(), unplanned).forEach(intent -> unplanned.remove(intent.generation()));
+            if (withCopies.isPresent() && !unplanned.isEmpty()) {
                 // Copies may have begun since the page was read.
-                Set<Generation> refused = new LinkedHashSet<>(way.getValue());
-                planned.forEach(intent -> refused.remove(intent.generation()));
-                var _ = plan(container, way.getKey(), refused.stream().filter(this::isFreeAfterCopy).toList());
+                unplanned.keySet().removeIf(version -> !isFreeAfterCopy(version));
+                var _ = plan(container, way.getKey(), unplanned);
             }
         }
     }
 
-    private List<Intent> plan(ContainerRef container, Way way, List<Generation> versions) throws ObjectStoreException {
-        List<Intent> planned = journal.plan(container, versions, way.cause(), way.movement());
+    private List<Intent> plan(ContainerRef container, Way way, Map<Generation, Optional<Instant>> fileTimes)
+            throws ObjectStoreException {
+        List<Intent> planned = journal.plan(container, List.copyOf(fileTimes.keySet()), way.cause(), way.movement(),
+                version -> fileTimes.getOrDefault(version, Optional.empty()));
         way.tally().planned(planned.size());
         return planned;
     }
@@ -415,7 +420,7 @@ public final class PolicyRun {
         }
         return Optional.of(new Wanted(candidate.generation(),
                 new Cause.ByRule(verdict.policy(), verdict.version(), verdict.rule(), request.instant()),
-                movement.get(), tally));
+                movement.get(), tally, FileTimes.mtime(candidate.metadata())));
     }
 
     private boolean makesRoom(String name) {

@@ -147,6 +147,11 @@ final class IntentScan implements OpenIntents.Visitor {
         }
     }
 
+    @Override
+    public void releaseWaits(ContainerRef container, Instant due) {
+        idle.releasedLater(container, due);
+    }
+
     private boolean waits(Intent intent) {
         if (!(intent.state() instanceof TransitionState.Planned && intent.cause() instanceof Cause.ByRule)) {
             return asked(intent);

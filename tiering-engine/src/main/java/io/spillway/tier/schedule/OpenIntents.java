@@ -1,5 +1,6 @@
 package io.spillway.tier.schedule;
 
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -9,6 +10,7 @@ import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.DueIntents;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Transitions;
@@ -19,8 +21,11 @@ final class OpenIntents {
     private static final int INTENTS = 200;
 
     private final Transitions transitions;
+    private final Instant releasedBy;
 
-    OpenIntents(Transitions transitions) {
+    /** Creates a walk that skips the releases that are due after {@code releasedBy}. */
+    OpenIntents(Transitions transitions, Instant releasedBy) {
+        this.releasedBy = releasedBy;
         this.transitions = transitions;
     }
 
@@ -33,6 +38,9 @@ final class OpenIntents {
         boolean passesOver(ContainerRef container);
 
         void intent(Intent intent) throws InterruptedException;
+
+        /** Reports the earliest of some releases that were skipped. */
+        default void releaseWaits(ContainerRef container, Instant due) {}
 
         /** @param whole whether the last of its intents was met; otherwise a later scan goes on there */
         void endOf(ContainerRef container, boolean whole) throws InterruptedException;
@@ -138,17 +146,15 @@ final class OpenIntents {
     private Optional<IntentId> container(ContainerRef container, Optional<IntentId> from, Visitor visitor)
             throws ObjectStoreException, InterruptedException {
         Optional<IntentId> after = from;
-        List<Intent> page = transitions.open(container, after, INTENTS);
-        boolean goesOn = true;
-        while (!page.isEmpty() && goesOn) {
-            for (Intent intent : page) {
+        do {
+            DueIntents page = transitions.due(container, after, INTENTS, releasedBy);
+            page.nextRelease().ifPresent(due -> visitor.releaseWaits(container, due));
+            for (Intent intent : page.intents()) {
                 visitor.intent(intent);
             }
-            after = Optional.of(page.getLast().id());
-            page = transitions.open(container, after, INTENTS);
-            goesOn = visitor.goesOn();
-        }
-        visitor.endOf(container, page.isEmpty());
-        return page.isEmpty() ? Optional.empty() : after;
+            after = page.next();
+        } while (after.isPresent() && visitor.goesOn());
+        visitor.endOf(container, after.isEmpty());
+        return after;
     }
 }

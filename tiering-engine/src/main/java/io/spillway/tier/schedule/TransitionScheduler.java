@@ -128,8 +128,7 @@ public final class TransitionScheduler {
                 round.lookAround();
                 lookedAround = System.nanoTime();
             }
-            Instant now = time.instant();
-            scan(round, idle, _ -> now, _ -> true, MAX_SCAN)
+            scan(round, idle, Instant.MIN, _ -> false, _ -> true, MAX_SCAN)
                     .ifPresent(result -> round.stopped(result.stopped()));
         }
         if (round.isOver()) {
@@ -179,7 +178,8 @@ public final class TransitionScheduler {
         var round = new OpenIntents.Round();
         boolean nothing = true;
         while (true) {
-            Optional<ScanResult> result = scan(round, newIdleContainers(), dueAt(policy, instant),
+            Optional<ScanResult> result = scan(round, newIdleContainers(), instant,
+                    cause -> cause instanceof Cause.ByRule rule && isOf(rule, policy),
                     intent -> intent.cause() instanceof Cause.ByRule rule ? isOf(rule, policy) : !isHeldUp(intent),
                     Duration.ofNanos(Math.max(0, end - System.nanoTime())));
             if (result.isPresent()) {
@@ -207,9 +207,13 @@ public final class TransitionScheduler {
      */
     private record ScanResult(Optional<OpenIntents.Position> stopped, IntentScan.Left left) {}
 
-    /** Runs the next scan of a round; empty if another scan held the lock until the limit. */
-    private Optional<ScanResult> scan(OpenIntents.Round round, IdleContainers idle, Function<Cause, Instant> dueAt,
-            Predicate<Intent> awaited, Duration limit) throws ObjectStoreException, InterruptedException {
+    /**
+     * Runs the next scan of a round; empty if another scan held the lock until the limit.
+     *
+     * @param runsAhead selects the causes whose releases are judged as of {@code asOf}, if that is in the future
+     */
+    private Optional<ScanResult> scan(OpenIntents.Round round, IdleContainers idle, Instant asOf,
+            Predicate<Cause> runsAhead, Predicate<Intent> awaited, Duration limit) throws ObjectStoreException, InterruptedException {
         if (!scanLock.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
             return Optional.empty();
         }
@@ -222,9 +226,12 @@ public final class TransitionScheduler {
                 restores.roundBegins();
                 jobs.holdPaused();
             }
+            Instant now = time.instant();
+            Instant horizon = asOf.isAfter(now) ? asOf : now;
+            Function<Cause, Instant> dueAt = cause -> runsAhead.test(cause) ? horizon : now;
             var scan = new IntentScan(workers, new MoveBatcher(moves.admission()::limits, moves.admission()::usesPacks), releases,
                     gate, idle, restores, evacuator.paused(), dueAt, awaited, most);
-            result = new ScanResult(new OpenIntents(transitions).walk(scan, round), scan.left());
+            result = new ScanResult(new OpenIntents(transitions, horizon).walk(scan, round), scan.left());
         } finally {
             scanLock.unlock();
         }
@@ -283,12 +290,6 @@ public final class TransitionScheduler {
                         || tier.from().filter(breaker::pauses).isPresent();
             case Movement.Recall(String from) -> breaker.pauses(from);
         };
-    }
-
-    private Function<Cause, Instant> dueAt(String policy, Instant instant) {
-        Instant now = time.instant();
-        Instant later = instant.isAfter(now) ? instant : now;
-        return cause -> cause instanceof Cause.ByRule rule && isOf(rule, policy) ? later : now;
     }
 
     /** The lifecycles of buckets run together, under the name that theirs begin with. */

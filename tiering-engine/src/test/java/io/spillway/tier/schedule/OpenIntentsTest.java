@@ -14,6 +14,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.DueIntents;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -49,11 +50,11 @@ class OpenIntentsTest {
                             .filter(ref -> ((Optional<?>) arguments[0])
                                     .map(last -> ref.value().compareTo(((ContainerRef) last).value()) > 0).orElse(true))
                             .limit((Integer) arguments[1]).toList();
-                    case "open" -> open.get(((ContainerRef) arguments[0]).value().substring(0, 1)).stream()
+                    case "due" -> page(open.get(((ContainerRef) arguments[0]).value().substring(0, 1)).stream()
                             .filter(intent -> ((Optional<?>) arguments[1])
                                     .map(last -> intent.id().value().compareTo(((IntentId) last).value()) > 0)
                                     .orElse(true))
-                            .limit((Integer) arguments[2]).toList();
+                            .toList(), (Integer) arguments[2]);
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
     }
@@ -98,7 +99,7 @@ class OpenIntentsTest {
         fill("b", 3);
         fill("c", 500);
         fill("d", 1);
-        var work = new OpenIntents(transitions());
+        var work = new OpenIntents(transitions(), Instant.EPOCH);
         var round = new OpenIntents.Round();
         int walks = 0;
         while (!round.isOver()) {
@@ -112,7 +113,7 @@ class OpenIntentsTest {
     @Test
     void newWorkInAnotherBucketDoesNotWaitForTheEndOfALargeOne() throws Exception {
         fill("b", 1000);
-        var work = new OpenIntents(transitions());
+        var work = new OpenIntents(transitions(), Instant.EPOCH);
         var round = new OpenIntents.Round();
         for (int walk = 0; walk < 3; walk++) {
             round.stopped(work.walk(new Hasty(), round));
@@ -127,5 +128,10 @@ class OpenIntentsTest {
 
         assertThat(met).containsExactly("b", "a", "b");
         assertThat(walks).as("the large one goes on where it was").isLessThanOrEqualTo(5);
+    }
+
+    private static DueIntents page(List<Intent> rest, int limit) {
+        return new DueIntents(rest.stream().limit(limit).toList(),
+                rest.size() > limit ? Optional.of(rest.get(limit - 1).id()) : Optional.empty(), Optional.empty());
     }
 }

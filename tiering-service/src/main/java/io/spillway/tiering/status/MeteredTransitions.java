@@ -24,6 +24,7 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.DueIntents;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -323,5 +324,11 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     @Override
     public List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
         return transitions.open(container, after, limit);
+    }
+
+    @Override
+    public DueIntents due(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
+            throws ObjectStoreException {
+        return transitions.due(container, after, limit, releasedBy);
     }
 }

@@ -214,6 +214,13 @@ public interface Transitions {
     /** Open intents of a container by id, behind {@code after}, at most {@code limit}. */
     List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
 
+    /**
+     * Examines a page of {@link #open} intents, and leaves out those whose release is due after {@code releasedBy}.
+     * Only a member of the container's metadata group may ask.
+     */
+    DueIntents due(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
+            throws ObjectStoreException;
+
     /** What came of an attempt to advance an intent. A commit without an answer is an {@code OutcomeUnknown} instead. */
     sealed interface Advance {
         /** Durable. */

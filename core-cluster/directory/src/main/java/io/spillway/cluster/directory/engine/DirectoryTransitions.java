@@ -12,8 +12,10 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Batches;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.DueIntents;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -46,7 +48,6 @@ import io.spillway.cluster.directory.TieringCommand.ReleaseIntents;
 import io.spillway.cluster.directory.TieringCommand.Repack;
 import io.spillway.cluster.directory.TieringCommand.Stay;
 import io.spillway.cluster.directory.WriteId;
-import io.spillway.functions.trigger.Batches;
 
 /** The journal of transitions over the intent rows of the container files. */
 final class DirectoryTransitions implements Transitions {
@@ -253,5 +254,11 @@ final class DirectoryTransitions implements Transitions {
     public List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.openIntents(after, limit));
+    }
+
+    @Override
+    public DueIntents due(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
+            throws ObjectStoreException {
+        return router.read(container, reads -> reads.dueIntents(after, limit, releasedBy));
     }
 }
