@@ -65,8 +65,9 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
         List<Generation> versions = List.copyOf(byVersion.keySet());
         Map<Generation, RemoteCopy> copies = reader.download(batch, versions);
         Set<IntentId> done = new HashSet<>();
+        Set<String> packs = new HashSet<>();
         Consumer<Intent> recalled = intent -> {
-            finish(intent, Optional.ofNullable(copies.get(intent.generation())));
+            finish(intent, Optional.ofNullable(copies.get(intent.generation())).filter(copy -> packs.add(copy.key())));
             heartbeat.run();
         };
         if (!levels.current().isAtLeast(FormatLevel.V26)) {

@@ -7,6 +7,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import io.spillway.cluster.api.history.ProtectionQueue.Progress;
 import io.spillway.cluster.api.history.ProtectionQueue.Queued;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.FileTimes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -371,16 +373,17 @@ public final class ProtectedBucket {
         for (Standing standing : List.of(Standing.HELD, Standing.LOST)) {
             mark(sorted, standing);
         }
-        List<Generation> waiting = new ArrayList<>();
+        Map<Generation, Map<String, String>> waiting = new LinkedHashMap<>();
         for (Queued queued : sorted.getOrDefault(Standing.WAITING, List.of())) {
             if (!queued.version().intended() || waitsForWindow(queued.version().generation())) {
-                waiting.add(queued.version().generation());
+                waiting.put(queued.version().generation(), queued.version().metadata());
             }
         }
         return waiting.isEmpty()
                 ? List.of()
-                : ports.journal().plan(ref(), waiting, cause,
-                        Movement.Tier.copy(target.name(), target.fingerprint(), target.storageClass()));
+                : ports.journal().plan(ref(), List.copyOf(waiting.keySet()), cause,
+                        Movement.Tier.copy(target.name(), target.fingerprint(), target.storageClass()),
+ version -> FileTimes.mtime(waiting.getOrDefault(version, Map.of())));
     }
 
     /** The copy replaces such a move, which would hold the recovery point back until its window opens. */

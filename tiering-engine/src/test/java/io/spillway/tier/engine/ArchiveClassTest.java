@@ -294,7 +294,7 @@ class ArchiveClassTest extends EngineScenario {
 
         assertThat(node.settle(now())).isTrue();
         for (int i = 0; i < SMALL; i++) {
-            assertThat(location("small-" + i)).isInstanceOf(Location.Local.class);
+            assertThat(location("small-" + i)).isInstanceOf(Location.Inline.class);
             assertThat(node.read("small-" + i)).isEqualTo(bytes(i, 1_000 + i));
         }
         assertThat(cloud.requests()).hasSize(1);

@@ -151,8 +151,8 @@ class PairWithArchiveTest extends EngineScenario {
         assertThat(location("small-1")).isInstanceOf(Location.Remote.class);
         pass(TAKES.plusMinutes(1));
         assertThat(node.settle(now())).isTrue();
-        assertThat(location("small-1")).isInstanceOf(Location.Local.class);
-        assertThat(location("small-2")).isInstanceOf(Location.Local.class);
+        assertThat(location("small-1")).isInstanceOf(Location.Inline.class);
+        assertThat(location("small-2")).isInstanceOf(Location.Inline.class);
         assertThat(cloud.requests()).hasSize(1);
         assertThat(node.read("small-1")).isEqualTo(put.get("small-1"));
     }

@@ -92,6 +92,11 @@ class RecallJobsTest extends EngineScenario {
     }
 
     private void restored() throws Exception {
+        // A job requests the restores of a page before it plans the page's recalls.
+        for (RecallJob job : jobs().list()) {
+            await(job, now -> now.state() != JobState.RUNNING || now.cursor().round() > 0
+                    || now.cursor().at().isEmpty());
+        }
         node.clock().advance(TAKES.plusMinutes(1));
         node.engine().restores().look();
         assertThat(node.settle(now())).isTrue();

@@ -45,7 +45,7 @@ class RecalledPacksTest extends EngineScenario {
 
     private boolean allAreHere() throws Exception {
         for (int i = 0; i < SMALL; i++) {
-            if (!(location(key(i)) instanceof Location.Local)) {
+            if (!(small(i).length <= 8 << 10 ? Location.Inline.class : Location.Local.class).isInstance(location(key(i)))) {
                 return false;
             }
         }

@@ -116,12 +116,12 @@ public final class TransferActivity {
         List<ContainerRef> buckets = transitions.containersWithOpenIntents(Optional.empty(), PAGE);
         while (!buckets.isEmpty()) {
             for (ContainerRef bucket : buckets) {
-                List<Cohort> page = transitions.cohorts(bucket, 0, PAGE);
+                List<Cohort> page = transitions.openCohorts(bucket, 0, PAGE);
                 while (!page.isEmpty()) {
                     page.stream().filter(cohort -> hasToMove(cohort.course().state())).forEach(cohort -> open.merge(
                             MoveMeters.id(cohort.course().cause(), cohort.course().movement()), cohort.bytes(),
                             Long::sum));
-                    page = page.size() < PAGE ? List.of() : transitions.cohorts(bucket, page.getLast().number(), PAGE);
+                    page = page.size() < PAGE ? List.of() : transitions.openCohorts(bucket, page.getLast().number(), PAGE);
                 }
             }
             buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()), PAGE);

@@ -28,7 +28,6 @@ import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.directory.Metachunk;
-import io.spillway.cluster.directory.topology.GroupPlanner;
 import io.spillway.cluster.encryption.BodyKey;
 import io.spillway.cluster.encryption.DecryptedBody;
 import io.spillway.cluster.encryption.EncryptingSource;
@@ -190,10 +189,7 @@ final class BodyWriter {
      * of large objects, but for an upload's last.
      */
     private boolean isInline(Order order, long bytes) {
-        return bytes <= node.settings().inlineBytes() && order.part() == 0
-                && order.policy().policy().asCopies(node.conscience().nodes()).security().volumes() <= Math
-                        .min(node.conscience().nodes(), GroupPlanner.GROUP_SIZE)
-                && node.inlineRoom().getAsBoolean();
+        return order.part() == 0 && node.storesInline(order.policy().policy(), bytes);
     }
 
     /** Fills the buffer as far as the source has bytes, with no more than {@code room}; false if there was none left. */

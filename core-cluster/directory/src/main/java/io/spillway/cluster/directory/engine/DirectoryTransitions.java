@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -244,6 +245,11 @@ final class DirectoryTransitions implements Transitions {
     public List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
         return router.read(container, reads -> reads.cohorts(after, limit));
     }
+
+@Override
+public List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
+return router.level().isAtLeast(FormatLevel.V26) ? router.read(container, reads -> reads.openCohorts(after, limit)) : cohorts(container, after, limit);
+}
 
     @Override
     public List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
