@@ -62,11 +62,6 @@ public final class DecryptingReader {
                 dataKey(pack).isEmpty() ? entry.length() : section(entry).end() - entry.offset());
     }
 
-    /** @param fetched begins with the entry's {@link #place} */
-    public InputStream decrypting(CloudKey pack, PackEntry entry, InputStream fetched) throws CloudException {
-        return entries(pack).decrypt(entry, fetched);
-    }
-
     /** Decrypts entries of one pack. For one thread. */
     public interface EntryDecrypter {
         /** @param fetched the entry's bytes in the target */

@@ -64,7 +64,8 @@ public final class PairedCopies {
     private Map<String, Evacuation> looked = Map.of();
     private Instant rests = Instant.MIN;
 
-    public PairedCopies(Directory directory, Garbage garbage, Targets targets, MovePipeline pipeline, BackupMaker backups) {
+    public PairedCopies(Directory directory, Garbage garbage, Targets targets, MovePipeline pipeline,
+            BackupMaker backups) {
         this.directory = directory;
         this.garbage = garbage;
         this.targets = targets;

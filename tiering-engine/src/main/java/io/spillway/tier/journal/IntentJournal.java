@@ -105,7 +105,8 @@ public final class IntentJournal {
             Function<Generation, Optional<Instant>> fileTime) throws ObjectStoreException {
         List<Intent> planned = new ArrayList<>();
         inParts(Step.PLAN, versions.size(), SharedPack.MOST,
-                (from, to) -> planned.addAll(planSome(container, versions.subList(from, to), cause, movement, fileTime)));
+                (from, to) -> planned
+                        .addAll(planSome(container, versions.subList(from, to), cause, movement, fileTime)));
         notices.planned(container, true);
         return planned;
     }

@@ -83,7 +83,7 @@ record PackContents(VersionStore versions, ContainerRef container, Target target
                     live.add(version.generation());
                 }
             }
-            });
+        });
         return live;
     }
 

@@ -133,7 +133,8 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
     }
 
     private static boolean isRecalled(Progress progress) {
-        return progress instanceof Progress.Arrived(Intent intent) && intent.state() instanceof TransitionState.Recalled;
+        return progress instanceof Progress.Arrived(Intent intent)
+                && intent.state() instanceof TransitionState.Recalled;
     }
 
     /** Ends the alarm and the archive restore of a remote copy that nobody needs any more. */

@@ -383,7 +383,7 @@ public final class ProtectedBucket {
                 ? List.of()
                 : ports.journal().plan(ref(), List.copyOf(waiting.keySet()), cause,
                         Movement.Tier.copy(target.name(), target.fingerprint(), target.storageClass()),
- version -> FileTimes.mtime(waiting.getOrDefault(version, Map.of())));
+                        version -> FileTimes.mtime(waiting.getOrDefault(version, Map.of())));
     }
 
     /** The copy replaces such a move, which would hold the recovery point back until its window opens. */

@@ -28,7 +28,7 @@ public record RecallJob(String id, RecallSelection selection, Instant stays, Spe
      * @param round how often it has gone through its objects before
      * @param asked objects that it has asked for in this round, and that were not here at once
      */
-    record Cursor(Optional<RecallWalk.Position> at, int round, long asked) {
+    public record Cursor(Optional<RecallWalk.Position> at, int round, long asked) {
         static Cursor startOf(int round) {
             return new Cursor(Optional.of(RecallWalk.Position.START), round, 0);
         }

@@ -83,7 +83,8 @@ public final class RecallRequests {
             if (!object.intended() && !object.local() && object.target().isPresent()) {
                 String target = object.target().get();
                 // The restore is requested before the plan, or the pipeline would request it at the default speed.
-                if (object.mayBeArchived() || archives.computeIfAbsent(target, name -> restores.hasArchiveClass(name) || restores.underWay(name) > 0)) {
+                if (object.mayBeArchived() || archives.computeIfAbsent(target,
+                        name -> restores.hasArchiveClass(name) || restores.underWay(name) > 0)) {
                     requestRestore(container, version, speed);
                 }
                 remote.computeIfAbsent(target, _ -> new ArrayList<>()).add(version);

@@ -54,7 +54,8 @@ public final class RequestedRecalls {
     long ask(RecallJob job, ContainerRef container, List<Found> objects) throws ObjectStoreException {
         // Before anything moves: otherwise a run between the two would move the object out again.
         stay(job, container, objects.stream()
-                .filter(found -> job.selection().staying() || found.object().stays().filter(job.stays()::isBefore).isEmpty())
+                .filter(found -> job.selection().staying()
+                        || found.object().stays().filter(job.stays()::isBefore).isEmpty())
                 .map(Found::generation).toList());
         Cause cause = new Cause.ByRequest(job.id(), clock.instant());
         long coming = requests.recall(container, objects.stream().map(Found::object).toList(), cause, job.speed());

@@ -34,7 +34,7 @@ import io.spillway.tier.target.Targets;
  * Asks the policy again at commit: the version in force must still say the same of the object as it is now, at the later
  * of now and the run's own instant. Before the local bytes go it is asked once more, for a new hold or recall.
  */
-public final class PolicyGate  {
+public final class PolicyGate {
     private final PolicyVersions versions;
     private final Candidates candidates;
     private final Targets targets;

@@ -89,7 +89,8 @@ public final class TransitionScheduler {
         this.evacuator = evacuator;
         this.clients = clients;
         this.breaker = breaker;
-        this.workers = new MoveWorkers(parallelMoves, movers, moves.admission()::batchesToFillLine, this::runBatch, wake);
+        this.workers = new MoveWorkers(parallelMoves, movers, moves.admission()::batchesToFillLine, this::runBatch,
+                wake);
         this.idle = newIdleContainers();
     }
 
@@ -213,7 +214,8 @@ public final class TransitionScheduler {
      * @param runsAhead selects the causes whose releases are judged as of {@code asOf}, if that is in the future
      */
     private Optional<ScanResult> scan(OpenIntents.Round round, IdleContainers idle, Instant asOf,
-            Predicate<Cause> runsAhead, Predicate<Intent> awaited, Duration limit) throws ObjectStoreException, InterruptedException {
+            Predicate<Cause> runsAhead, Predicate<Intent> awaited, Duration limit)
+            throws ObjectStoreException, InterruptedException {
         if (!scanLock.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
             return Optional.empty();
         }
@@ -229,7 +231,8 @@ public final class TransitionScheduler {
             Instant now = time.instant();
             Instant horizon = asOf.isAfter(now) ? asOf : now;
             Function<Cause, Instant> dueAt = cause -> runsAhead.test(cause) ? horizon : now;
-            var scan = new IntentScan(workers, new MoveBatcher(moves.admission()::limits, moves.admission()::usesPacks), releases,
+            var scan = new IntentScan(workers, new MoveBatcher(moves.admission()::limits, moves.admission()::usesPacks),
+                    releases,
                     gate, idle, restores, evacuator.paused(), dueAt, awaited, most);
             result = new ScanResult(new OpenIntents(transitions, horizon).walk(scan, round), scan.left());
         } finally {
@@ -273,7 +276,7 @@ public final class TransitionScheduler {
                                 ? new Progress.Waiting("its time is over for now")
                                 : moves.move(batch, partDone);
             }
-            case Movement.Recall _ -> moves.move( batch, partDone);
+            case Movement.Recall _ -> moves.move(batch, partDone);
         };
     }
 

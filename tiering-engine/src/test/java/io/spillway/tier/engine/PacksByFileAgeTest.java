@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.tier.node.BytesSource;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.tier.move.PackLimits;
+import io.spillway.tier.node.BytesSource;
 import io.spillway.tier.node.TestNode;
 import org.junit.jupiter.api.Test;
 

@@ -45,7 +45,8 @@ class RecalledPacksTest extends EngineScenario {
 
     private boolean allAreHere() throws Exception {
         for (int i = 0; i < SMALL; i++) {
-            if (!(small(i).length <= 8 << 10 ? Location.Inline.class : Location.Local.class).isInstance(location(key(i)))) {
+            if (!(small(i).length <= 8 << 10 ? Location.Inline.class : Location.Local.class)
+                    .isInstance(location(key(i)))) {
                 return false;
             }
         }

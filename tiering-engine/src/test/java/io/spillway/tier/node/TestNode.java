@@ -280,7 +280,8 @@ public final class TestNode implements AutoCloseable {
         var third = new Target("far", "FAR", farFaults.apply(far), () -> farOwnership.confirm(farOwner), setup.keys(),
                 Compression.off());
         var directory = cluster.directory();
-        var view = TestPorts.directory(cluster, damaged, large, reads, () -> level.orElseGet(directory.levels()::current));
+        var view = TestPorts.directory(cluster, damaged, large, reads,
+                () -> level.orElseGet(directory.levels()::current));
         var ports = new TieringPorts(view,
                 new TieringPorts.Store(((ClusterObjectStore) cluster.store()).storedBytes(), cluster.localChunks(),
                         new LocalPool(() -> room, Duration.ofHours(1), () -> overhead), () -> clients,

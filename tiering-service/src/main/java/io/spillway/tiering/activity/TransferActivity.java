@@ -121,7 +121,9 @@ public final class TransferActivity {
                     page.stream().filter(cohort -> hasToMove(cohort.course().state())).forEach(cohort -> open.merge(
                             MoveMeters.id(cohort.course().cause(), cohort.course().movement()), cohort.bytes(),
                             Long::sum));
-                    page = page.size() < PAGE ? List.of() : transitions.openCohorts(bucket, page.getLast().number(), PAGE);
+                    page = page.size() < PAGE
+                            ? List.of()
+                            : transitions.openCohorts(bucket, page.getLast().number(), PAGE);
                 }
             }
             buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()), PAGE);

@@ -316,10 +316,10 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         return transitions.cohorts(container, after, limit);
     }
 
-@Override
-public List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
-return transitions.openCohorts(container, after, limit);
-}
+    @Override
+    public List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
+        return transitions.openCohorts(container, after, limit);
+    }
 
     @Override
     public List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {

@@ -211,8 +211,8 @@ public interface Transitions {
      */
     List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
-/** Returns a page of the cohorts of open intents. Below format level 26, it includes the finished ones. */
-List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
+    /** Returns a page of the cohorts of open intents. Below format level 26, it includes the finished ones. */
+    List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
     /** Open intents of a container by id, behind {@code after}, at most {@code limit}. */
     List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;

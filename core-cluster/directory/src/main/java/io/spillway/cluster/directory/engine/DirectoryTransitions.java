@@ -246,10 +246,12 @@ final class DirectoryTransitions implements Transitions {
         return router.read(container, reads -> reads.cohorts(after, limit));
     }
 
-@Override
-public List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
-return router.level().isAtLeast(FormatLevel.V26) ? router.read(container, reads -> reads.openCohorts(after, limit)) : cohorts(container, after, limit);
-}
+    @Override
+    public List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
+        return router.level().isAtLeast(FormatLevel.V26)
+                ? router.read(container, reads -> reads.openCohorts(after, limit))
+                : cohorts(container, after, limit);
+    }
 
     @Override
     public List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
