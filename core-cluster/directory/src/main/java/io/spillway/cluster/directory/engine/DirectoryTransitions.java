@@ -59,7 +59,7 @@ final class DirectoryTransitions implements Transitions {
     /** Of one command about a copy that has moved: clients' writes wait behind one of them. */
     private static final int MOVED_BYTES = 32 << 10;
     /** Of one plan without its key. */
-    private static final int PLAN_BYTES = 160;
+    private static final long PLAN_BYTES = 160;
 
     private final DirectoryRouter router;
 
@@ -134,7 +134,7 @@ final class DirectoryTransitions implements Transitions {
     @Override
     public boolean moveCopy(MovedCopy copy) throws ObjectStoreException {
         List<InPlace> some = new ArrayList<>();
-        int bytes = 0;
+        long bytes = 0;
         for (Generation version : copy.versions()) {
             some.add(new InPlace(version.key(), version.version()));
             bytes += PLAN_BYTES + version.key().utf8().length;
