@@ -44,6 +44,8 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     private static final int HISTORY = 50;
     /** An object that has not come after so many requests needs a person. */
     private static final int ROUNDS = 3;
+    /** A scan after each page would cut packs into several requests, and reread all running recalls. */
+    private static final int OBJECTS_PER_SCAN = 8192;
     private static final Duration SHORTEST_REST = Duration.ofMillis(50);
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
     /** To count what is left is to read all open moves of a bucket; it takes a twentieth of the time at most. */
@@ -217,6 +219,10 @@ public final class RecallJobs extends JobRunner<RecallJob> {
             long planned = recalls.ask(job, wanted.getKey(), wanted.getValue());
             coming += planned;
             here += wanted.getValue().size() - planned;
+        }
+        if (page.next().isEmpty() || cursor.round() > 0
+                || cursor.asked() % OBJECTS_PER_SCAN + coming >= OBJECTS_PER_SCAN) {
+            recalls.wakeScheduler();
         }
         return advance(run, job.left(Math.max(0, job.left() - here))
                 .at(new Cursor(page.next(), cursor.round(), cursor.asked() + coming)));

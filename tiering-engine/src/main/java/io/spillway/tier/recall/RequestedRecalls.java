@@ -58,9 +58,12 @@ public final class RequestedRecalls {
                         || found.object().stays().filter(job.stays()::isBefore).isEmpty())
                 .map(Found::generation).toList());
         Cause cause = new Cause.ByRequest(job.id(), clock.instant());
-        long coming = requests.recall(container, objects.stream().map(Found::object).toList(), cause, job.speed());
+        return requests.recall(container, objects.stream().map(Found::object).toList(), cause, job.speed());
+    }
+
+    /** Has the scheduler start the planned recalls now, instead of in its next round. */
+    void wakeScheduler() {
         planned.run();
-        return coming;
     }
 
     void stay(RecallJob job, ContainerRef container, List<Generation> versions) throws ObjectStoreException {
