@@ -81,8 +81,9 @@ class RecalledChunksTest {
             Generation gone = put(node, "gone", 100);
             node.store().delete(CONTEXT, ObjectRef.current(CONTAINER, gone.key()), WriteCondition.ALWAYS);
 
-            List<Optional<byte[]>> read = node.localChunks().read(container,
-                    List.of(inFile, inDirectory, damaged, gone));
+            List<Generation> asked = List.of(inFile, inDirectory, damaged, gone);
+        var found = node.localChunks().read(container, asked);
+        List<Optional<byte[]>> read = asked.stream().map(version -> Optional.ofNullable(found.get(version))).toList();
             assertThat(read).hasSize(4);
             assertThat(read.getFirst().orElseThrow()).isEqualTo(body(300_000));
             assertThat(read.get(1).orElseThrow()).isEqualTo(body(100));
