@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -510,21 +511,46 @@ class FolderImportIT {
     }
 
     @Test
-    void smallFilesShareLogCommands() throws Exception {
+    void smallFilesShareLogCommandsStatementsAndRequests() throws Exception {
         int files = 2500;
         for (int i = 0; i < files; i++) {
             oldFile(share, "%d/%d".formatted(i % 3, i), i % 50 == 0 ? 20_000 : 100);
         }
         sh(share, "find . -type f -exec touch -a -d 2020-01-01 {} +");
 
-        double commands = metric("spillway_directory_commands_total");
-        assertThat(objects(operator.ask("import", share, "batches", "--wait"), "/progress/copied")).isEqualTo(files);
-        assertThat(metric("spillway_directory_commands_total") - commands).isLessThan(files / 10.0);
+        assertThat(objects(askWithin(files, 5, "import", share, "batches", "--wait"), "/progress/copied"))
+                .isEqualTo(files);
+        assertThat(objects(askWithin(files, 5, "import", share, "batches", "--wait"), "/report/identical"))
+                .isEqualTo(files);
 
-        assertThat(objects(operator.ask("import", share, "batches", "--wait"), "/report/identical")).isEqualTo(files);
-
-        operator.ask("export", "batches", out, "--wait");
+        operator.apply("batches", "{ name: old, when: object.age > days(730), then: { tier: cold } }");
+        askWithin(files, 5, "policy", "run", "batches", "--wait");
+        assertThat(localObjects("batches")).isZero();
+        askWithin(files, 5, "export", "batches", out, "--wait");
         sh(share, "diff -r . '" + out + "'");
+        askWithin(files, 12, "recall", "batches", "--prefix=", "--wait", "--yes");
+        assertThat(localObjects("batches")).isEqualTo(files);
+    }
+
+    /** Runs a command, and limits its work for each object. The limits leave room for the node's periodic work. */
+    private static JsonNode askWithin(int objects, double statementsEach, Object... command) throws Exception {
+        Map<String, Double> limits = Map.of("spillway_directory_commands_total", 0.1,
+                "spillway_directory_statements_total", statementsEach, "spillway_target_calls_total", 0.2);
+        Map<String, Double> before = new HashMap<>();
+        for (String name : limits.keySet()) {
+            before.put(name, metric(name));
+        }
+        JsonNode answer = operator.ask(command);
+        for (String name : limits.keySet()) {
+            assertThat((metric(name) - before.get(name)) / objects).as("%s for each object of %s", name, command[0])
+                    .isLessThan(limits.get(name));
+        }
+        return answer;
+    }
+
+    private static long localObjects(String bucket) {
+        return s3.listObjectsV2Paginator(request -> request.bucket(bucket)).contents().stream()
+                .filter(object -> object.storageClassAsString().equals("STANDARD")).count();
     }
 
     private static double metric(String name) throws Exception {
@@ -533,7 +559,8 @@ class FolderImportIT {
             return http.send(HttpRequest.newBuilder(appliance.admin().resolve("/metrics"))
                     .header("Authorization", "Bearer " + token).build(), BodyHandlers.ofString()).body().lines()
                     .filter(line -> line.startsWith(name))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ')))).max().orElseThrow();
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ')))).reduce(Double::sum)
+                    .orElseThrow();
         }
     }
 
