@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
+
 /**
  * Keeps the heap below twice its live data. The serial collector lets the old generation grow to its maximum before it collects it, and
  * has no soft limit, so a large maximum would fill with garbage.
@@ -16,6 +17,8 @@ import com.sun.management.VMOption;
 public final class HeapTrimmer {
     /** Less garbage is not worth a pause. */
     private static final long LEAST_GARBAGE = 32 << 20;
+    /** An idle node has this much live data. Only data beyond it raises the allowance for garbage. */
+    private static final long IDLE_LIVE = 32 << 20;
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
     /** A node that has not filled its young generation for this long is idle. */
@@ -37,7 +40,7 @@ public final class HeapTrimmer {
         while (true) {
             LockSupport.parkNanos(INTERVAL.toNanos());
             long live = old.getCollectionUsage().getUsed();
-            if (old.getUsage().getUsed() - live > Math.max(live * 3 / 4, LEAST_GARBAGE)) {
+            if (old.getUsage().getUsed() - live > Math.max((live - IDLE_LIVE) * 3 / 4, LEAST_GARBAGE)) {
                 System.gc();
             }
             if (collections != collections()) {
