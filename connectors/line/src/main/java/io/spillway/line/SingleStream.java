@@ -12,7 +12,7 @@ public final class SingleStream {
     /** A shorter read gains little, and is more likely to be repeated from the cache. */
     public static final long MIN_BYTES = 64 << 20;
 
-    /** A public cloud, where the cache saves egress fees, takes longer to send its first byte. */
+    /** Public clouds answer more slowly than this, so their reads keep using the cache, which saves egress fees. */
     private static final long NEAR = Duration.ofMillis(10).toNanos();
     /** The rate of ranges leaves out their verification and their copy to the cache, so this share is as good. */
     private static final double REQUIRED_SHARE = 0.75;

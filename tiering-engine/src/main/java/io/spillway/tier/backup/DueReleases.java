@@ -59,7 +59,7 @@ final class DueReleases {
         return true;
     }
 
-    /** Returns whether a backup should wait until planned moves have packed their inline objects. It waits once. */
+    /** Returns whether a backup should wait, for a limited time, until planned moves have packed inline objects. */
     boolean awaitPacks(ContainerRef container, long unpackedBytes, Instant now) {
         if (unpackedBytes <= FEW_INLINE_BYTES) {
             awaitingPacks.remove(container);

@@ -29,7 +29,7 @@ public final class AgeClass {
     }
 
     /** Returns the class of the file's modification time, or 0 if the intent carries none. */
-    public static int ofFile(IntentId id) {
+    public static int fromIntentId(IntentId id) {
         return id.value().startsWith(TAG, TAG_OFFSET)
                 ? Character.digit(id.value().charAt(TAG_OFFSET + TAG.length()), COUNT)
                 : 0;

@@ -103,7 +103,7 @@ public final class Admission {
         markers.prove(target);
     }
 
-    /** Opens a batch. Each route, a direction and a target, waits only for its own batches when others hang. */
+    /** Opens a batch. Its memory is accounted by direction and target, so that a hanging target blocks no other. */
     Batch openBatch(ContainerEntry container, Direction direction, String target) {
         return new Batch(container, memory.reservation(direction.route(target), configuredLimits(target).bytes()));
     }

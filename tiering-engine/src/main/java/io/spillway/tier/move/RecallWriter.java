@@ -96,8 +96,8 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
             }
             Set<IntentId> committed = journal.commitRecalls(written);
             for (Transitions.LocalCopy copy : written) {
-                done.add(copy.intent().id());
                 if (committed.contains(copy.intent().id())) {
+                    done.add(copy.intent().id());
                     recalled.accept(copy.intent());
                 }
             }

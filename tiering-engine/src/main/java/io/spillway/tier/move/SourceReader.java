@@ -41,7 +41,7 @@ import io.spillway.tier.target.Targets;
  */
 public record SourceReader(VersionStore versions, Targets targets, TargetCircuitBreaker breaker,
         ArchiveRestores restores, ClientsFirst clients) {
-    /** A disk serves several reads at once sooner than in turn. */
+    /** Disks deliver more with several reads in their queue than with one. */
     private static final int READ_AHEAD_GROUPS = 8;
     private static final int GROUP_OBJECTS = 256;
     /** Larger arrays would outlive the young generation, so larger objects are streamed. */

@@ -33,6 +33,9 @@ public final class CompressedFile {
             try (OutputStream stored = Files.newOutputStream(next);
                     OutputStream out = new ZstdOutputStreamNoFinalizer(stored, LEVEL).setChecksum(true)) {
                 Files.copy(file, out);
+            } catch (IOException _) {
+                // The disk has filled meanwhile. Releases wait for this backup, and the plain file serves as well.
+                return;
             }
             Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
         } finally {

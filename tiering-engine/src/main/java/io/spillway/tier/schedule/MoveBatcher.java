@@ -99,7 +99,7 @@ final class MoveBatcher {
 
     private static int age(Intent intent) {
         return AgeClass.between(intent.generation().version().written(), intent.planned()) * AgeClass.COUNT
-                + AgeClass.ofFile(intent.id());
+                + AgeClass.fromIntentId(intent.id());
     }
 
     /** What is left, in packs that are not full. There, neighbouring ages travel together: each pack costs requests. */

@@ -122,7 +122,7 @@ public final class Bucket {
         }
     }
 
-    /** Calls {@link BatchReads#fetch}. */
+    /** Reads small objects together, as {@link BatchReads#fetch} describes. */
     public List<Optional<ObjectContent>> fetch(List<ObjectStat> objects) throws ObjectStoreException {
         try (var _ = Work.waitFor(Wait.DISK)) {
             return reads.fetch(name, objects);

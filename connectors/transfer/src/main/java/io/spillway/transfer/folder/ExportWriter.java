@@ -8,6 +8,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,8 +112,12 @@ final class ExportWriter implements Closeable {
         return owned;
     }
 
-    /** Gives all files their names, durably. After a failure, none of them counts as written. */
-    void publish() throws IOException {
+    /**
+     * Gives all files their names, durably. After a failure, none of them counts as written.
+     *
+     * @param keepNewer whether to fail rather than replace a file that a user has changed while the batch was written
+     */
+    void publish(boolean keepNewer) throws IOException {
         if (syncRoot.isPresent()) {
             Posix.syncFileSystem(syncRoot.get().descriptor(), destination.root());
             // Older kernels report success for a failed journal, and ext4 without one flushes before its last writes.
@@ -120,7 +125,11 @@ final class ExportWriter implements Closeable {
         }
         for (Map.Entry<Path, List<ExportedFile>> files : unpublished.entrySet()) {
             Path folder = enter(files.getKey()).handle();
+            Map<Path, Boolean> realFolders = new HashMap<>(Map.of(files.getKey(), true));
             for (ExportedFile file : files.getValue()) {
+                if (keepNewer && file.existing(realFolders).filter(file::isOlderThan).isPresent()) {
+                    throw new IOException("it was modified during the export; --overwrite replaces it");
+                }
                 Files.move(folder.resolve(file.temporaryName()), folder.resolve(file.path().getFileName()),
                         StandardCopyOption.ATOMIC_MOVE);
             }

@@ -157,7 +157,7 @@ public final class FolderExport implements Transfer {
             }
             try (ExportWriter writer = new ExportWriter(destination, wanted.size())) {
                 Map<Exported, Boolean> owned = fetchAndWrite(wanted, writer);
-                writer.publish();
+                writer.publish(!request.has(Option.OVERWRITE));
                 wanted.forEach((object, file) -> object.written = Optional.ofNullable(owned.get(object))
                         .map(hasOwner -> new Written(file.type(), object.bytes(), hasOwner)));
             } catch (IOException _) {
@@ -383,7 +383,7 @@ public final class FolderExport implements Transfer {
             try (ObjectContent content = bucket.open(key); ExportWriter writer = new ExportWriter(destination, 1)) {
                 ExportedFile file = file(content.stat());
                 boolean owned = writer.write(file, content, throttle);
-                writer.publish();
+                writer.publish(!request.has(Option.OVERWRITE));
                 count(new Written(file.type(), content.stat().size(), owned), tally);
             }
         }

@@ -75,7 +75,7 @@ class ExportWriterTest {
         try (ExportWriter crashed = open(); ExportWriter resumed = open()) {
             write(crashed, "a");
             write(resumed, "a");
-            resumed.publish();
+            resumed.publish(false);
 
             assertThat(FileTrees.walk(root)).containsExactly(root, root.resolve("a"));
         }
@@ -92,8 +92,19 @@ class ExportWriterTest {
         write(writer, "b/1");
 
         assertThatThrownBy(() -> write(writer, "a/3")).hasMessageContaining("symbolic link");
-        assertThatThrownBy(writer::publish).hasMessageContaining("symbolic link");
+        assertThatThrownBy(() -> writer.publish(false)).hasMessageContaining("symbolic link");
         assertThatThrownBy(writer::close).hasMessageContaining("symbolic link");
         assertThat(elsewhere).isEmptyDirectory();
+    }
+
+    @Test
+    void aFileThatIsEditedDuringABatchIsKept() throws Exception {
+        try (ExportWriter writer = open()) {
+            write(writer, "a");
+            Files.writeString(root.resolve("a"), "edited");
+
+            assertThatThrownBy(() -> writer.publish(true)).hasMessageContaining("modified during the export");
+        }
+        assertThat(root.resolve("a")).hasContent("edited");
     }
 }

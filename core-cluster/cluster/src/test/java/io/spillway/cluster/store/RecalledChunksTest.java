@@ -81,13 +81,10 @@ class RecalledChunksTest {
             Generation gone = put(node, "gone", 100);
             node.store().delete(CONTEXT, ObjectRef.current(CONTAINER, gone.key()), WriteCondition.ALWAYS);
 
-            List<Generation> asked = List.of(inFile, inDirectory, damaged, gone);
-        var found = node.localChunks().read(container, asked);
-        List<Optional<byte[]>> read = asked.stream().map(version -> Optional.ofNullable(found.get(version))).toList();
-            assertThat(read).hasSize(4);
-            assertThat(read.getFirst().orElseThrow()).isEqualTo(body(300_000));
-            assertThat(read.get(1).orElseThrow()).isEqualTo(body(100));
-            assertThat(read.subList(2, 4)).containsOnly(Optional.empty());
+            var read = node.localChunks().read(container, List.of(inFile, inDirectory, damaged, gone));
+            assertThat(read).containsOnlyKeys(inFile, inDirectory);
+            assertThat(read.get(inFile)).isEqualTo(body(300_000));
+            assertThat(read.get(inDirectory)).isEqualTo(body(100));
         }
     }
 

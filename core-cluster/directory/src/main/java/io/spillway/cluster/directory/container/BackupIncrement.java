@@ -76,6 +76,10 @@ public final class BackupIncrement {
         reader.update("INSERT INTO page VALUES ('container',1,0,0)");
         reader.update("INSERT INTO page SELECT " + Table.KEY_LIST + " FROM journal WHERE id>? AND id<=?", after,
                 after + STEP);
+        if (tables.stream().anyMatch(table -> table.name().equals("protection"))) {
+            // InlineBodies.omitMoved must see whether the bucket is protected.
+            reader.update("INSERT INTO page SELECT 'protection', id, 0, 0 FROM main.protection WHERE target NOT NULL");
+        }
         // The parent may lack the body of a version that has lost its pack since; see InlineBodies.omitMoved.
         reader.update("""
                 INSERT INTO page SELECT 'body', m.body, 0, 0 FROM page p CROSS JOIN metachunk m

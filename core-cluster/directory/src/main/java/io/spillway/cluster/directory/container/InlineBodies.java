@@ -30,6 +30,10 @@ public final class InlineBodies {
                     || !Stream.of("body", "metachunk", "intent", "pack", "proof").allMatch(file::hasTable)) {
                 return;
             }
+            // In a protected bucket a recall keeps the pack, so no increment would bring the body afterwards.
+            if (file.hasTable("protection") && ProtectionRow.load(file, Header.load(file)).target() != null) {
+                return;
+            }
             // Zeroing the freed parts of pages lets them compress.
             file.execute(
                     "PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; PRAGMA secure_delete=FAST; PRAGMA cache_size=-8192");

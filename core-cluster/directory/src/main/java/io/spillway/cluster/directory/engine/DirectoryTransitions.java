@@ -72,13 +72,13 @@ final class DirectoryTransitions implements Transitions {
             Map<IntentId, Generation> versions) throws ObjectStoreException {
         List<Intent> planned = new ArrayList<>();
         List<Plan> plans = versions.entrySet().stream().map(each -> new Plan(each.getKey(), each.getValue())).toList();
-        for (List<Plan> part : Batches.byWeight(plans, plan -> weigh(plan.generation()), COMMAND_BYTES)) {
+        for (List<Plan> part : Batches.byWeight(plans, plan -> estimatePlanBytes(plan.generation()), COMMAND_BYTES)) {
             planned.addAll(plan(new PlanIntents(container, cause, movement, part)));
         }
         return planned;
     }
 
-    private static long weigh(Generation version) {
+    private static long estimatePlanBytes(Generation version) {
         return PLAN_BYTES + version.key().utf8().length;
     }
 
@@ -160,7 +160,7 @@ final class DirectoryTransitions implements Transitions {
     @Override
     public Set<IntentId> commitRecalls(List<LocalCopy> copies) throws ObjectStoreException {
         Set<IntentId> recalled = new HashSet<>();
-        for (List<LocalCopy> part : Batches.byWeight(copies, DirectoryTransitions::weighCopy, COMMAND_BYTES)) {
+        for (List<LocalCopy> part : Batches.byWeight(copies, DirectoryTransitions::estimateCopyBytes, COMMAND_BYTES)) {
             recalled.addAll(taken(new TieringCommand.CommitRecalls(part.getFirst().intent().container(), part.stream()
                     .map(copy -> new TieringCommand.RecalledVersion(copy.intent().id(), new WriteId(copy.writeId()),
                             new Metachunk(0, 0, copy.length(), new BlockCrcs(copy.blockChecksums()), copy.location())))
@@ -170,7 +170,7 @@ final class DirectoryTransitions implements Transitions {
     }
 
     /** Estimates the bytes of a copy in a command. A parity fragment has checksums of its own. */
-    private static long weighCopy(LocalCopy copy) {
+    private static long estimateCopyBytes(LocalCopy copy) {
         long entry = PLAN_BYTES + copy.blockChecksums().length;
         return entry + (copy.location() instanceof Location.Local(var files) ? files.size() * entry : copy.length());
     }
@@ -195,7 +195,7 @@ final class DirectoryTransitions implements Transitions {
 
     @Override
     public void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
-        for (List<Generation> some : Batches.byWeight(versions, DirectoryTransitions::weigh, COMMAND_BYTES)) {
+        for (List<Generation> some : Batches.byWeight(versions, DirectoryTransitions::estimatePlanBytes, COMMAND_BYTES)) {
             Outcome outcome = router.propose(new Stay(container, some, until));
             if (!(outcome instanceof Outcome.Done || outcome instanceof Outcome.Refused(Refusal.NoSuchContainer _))) {
                 throw unexpected(outcome);
