@@ -20,7 +20,8 @@ record FileTree(Path root, long objects, long withData, long bytes) {
         try (Stream<Path> entries = entries(root)) {
             LongStream.Builder found = LongStream.builder();
             for (Iterator<Path> files = entries.iterator(); files.hasNext();) {
-                found.add(Files.readAttributes(files.next(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).size());
+                found.add(Files.readAttributes(files.next(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                        .size());
             }
             long[] sizes = found.build().toArray();
             return new FileTree(root, sizes.length, LongStream.of(sizes).filter(size -> size > 0).count(),

@@ -67,7 +67,9 @@ record Measurement(String what, long operations, long bytes, double seconds, lon
 
         /** With as many digits as it deserves. */
         static String form(double value) {
-            int decimals = value == Math.rint(value) || value >= 100 ? 0 : value >= 10 ? 1 : Math.abs(value) < 0.02 ? 4 : 2;
+            int decimals = value == Math.rint(value) || value >= 100
+                    ? 0
+                    : value >= 10 ? 1 : Math.abs(value) < 0.02 ? 4 : 2;
             return String.format(Locale.ROOT, "%." + decimals + "f", value);
         }
     }

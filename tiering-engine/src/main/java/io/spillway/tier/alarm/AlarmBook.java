@@ -5,10 +5,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.transition.Intent;
@@ -31,6 +33,8 @@ public final class AlarmBook {
     private final Map<String, Alarm> standing = new LinkedHashMap<>();
     /** Of the alarms about versions of objects, by subject. */
     private final Map<String, Version> versions = new HashMap<>();
+    /** The subjects among those whose remote copy has failed its checksums. */
+    private final Set<String> corruptInTarget = new HashSet<>();
     /** By subject, for {@link #sinceFirstSeen}. */
     private final Map<String, Instant> firstSeen = new HashMap<>();
 
@@ -68,6 +72,7 @@ public final class AlarmBook {
             String next = leastMissed();
             standing.remove(next);
             versions.remove(next);
+            corruptInTarget.remove(next);
         }
         return known == null;
     }
@@ -99,6 +104,19 @@ public final class AlarmBook {
         }
     }
 
+    /** Raises an alarm about a version whose remote copy a read has found corrupt. */
+    public synchronized void raiseCorruptInTarget(Version version, String message) {
+        corruptInTarget.add(version.subject());
+        raise(version, message);
+    }
+
+    /** Returns when the version's remote copy was found corrupt, while that alarm stands. */
+    public synchronized Optional<Instant> corruptInTargetSince(Version version) {
+        return corruptInTarget.contains(version.subject())
+                ? find(version.subject()).map(Alarm::since)
+                : Optional.empty();
+    }
+
     /** The version was moved or released. */
     public void clear(Intent move) {
         clear(new Version(move.container(), move.generation()));
@@ -120,6 +138,7 @@ public final class AlarmBook {
 
     public synchronized void clear(String subject) {
         versions.remove(subject);
+        corruptInTarget.remove(subject);
         if (standing.remove(subject) != null) {
             LOG.info("{}: all right again", subject);
         }

@@ -62,7 +62,9 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
             boolean local = version.local() && !faults.containsKey(id);
             Optional<Loss> loss = Optional.ofNullable(faults.get(id));
             if (version.target().isPresent() && (!local || doubts)) {
-                loss = packs.objects().holding(bucket.ref(), id).flatMap(known);
+                loss = packs.objects().holding(bucket.ref(), id).flatMap(pack -> known.apply(pack)
+                        .or(() -> alarms.corruptInTargetSince(new AlarmBook.Version(bucket.ref(), version.generation()))
+                                .map(since -> Loss.of(Loss.Kind.ALTERED, pack, since))));
                 // A scrub records no damage of chunks that have a remote copy, so they are read once that has failed.
                 if (loss.isPresent() && local && holds(bucket.ref(), version).orElse(true)) {
                     loss = Optional.empty();

@@ -218,10 +218,19 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
                 || cause instanceof ObjectStoreException.NoSuchContainer) {
             return committer.abandon(intent, VERSION_GONE);
         }
-        if (intent.movement() instanceof Movement.Recall) {
-            return cause instanceof ObjectStoreException.Damaged
-                    ? committer.abandon(intent, String.valueOf(e.getMessage()))
-                    : new Progress.Waiting(e);
+        if (intent.movement() instanceof Movement.Recall(String source)) {
+            if (!(cause instanceof ObjectStoreException.Damaged)) {
+                return new Progress.Waiting(e);
+            }
+            Progress abandoned = committer.abandon(intent, String.valueOf(e.getMessage()));
+            // A missing pack has an alarm of its own, which ends when the pack is back.
+            if (!(cause.getCause() instanceof CloudException.NotFound
+                    || cause.getCause() instanceof CloudException.PreconditionFailed)) {
+                alarms.raiseCorruptInTarget(new AlarmBook.Version(intent.container(), intent.generation()),
+                        "cannot be recalled, because its copy in target " + source + " is corrupt; repair the target"
+                                + " and recall it again, upload the object again, or delete it");
+            }
+            return abandoned;
         }
         if (cause instanceof ObjectStoreException.Unavailable || cause instanceof ObjectStoreException.Archived) {
             return new Progress.Waiting(e);
@@ -243,10 +252,12 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
             List<Generation> live = new PackContents(reader.versions(), ref, target, pack).downloadLive(batch);
             long moved = rewrite(batch, target, List.of(pack), live);
             live.stream().filter(batch.failures::containsKey).limit(MAX_DAMAGE_ALARMS)
-                    .forEach(version -> alarms.raise(new AlarmBook.Version(ref, version), "its bytes in target "
-                            + target.name() + " are damaged, and there are no others; put the object again, or delete"
-                            + " it. " + batch.failures.size()
-                            + " objects of its pack are damaged, and the others have left it"));
+                    .forEach(version -> alarms.raiseCorruptInTarget(new AlarmBook.Version(ref, version),
+                            "its bytes in target "
+                                    + target.name()
+                                    + " are damaged, and there are no others; put the object again, or delete"
+                                    + " it. " + batch.failures.size()
+                                    + " objects of its pack are damaged, and the others have left it"));
             return moved == live.size();
         }
     }

@@ -241,7 +241,8 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         return advance(run, job.left(asked).in(JobState.DONE, asked == 0
                 ? Optional.empty()
                 : Optional.of(Plural.count(asked, "object")
-                        + " could not be brought back; spillway status and spillway object explain tell why")));
+                        + " could not be brought back; spillway status and spillway object lost name them, and"
+                        + " spillway object explain tells why")));
     }
 
     private static boolean advance(JobRun<RecallJob> run, RecallJob next) throws ObjectStoreException {

@@ -132,6 +132,10 @@ class BatchRecallTest extends RestoreScenario {
             assertThat(node.directory().transitions().latest(node.bucket().ref(), node.candidate(key).generation())
                     .flatMap(RecallWriter::failure)).isPresent();
         }
+        node.workUntil(() -> node.engine().alarmBook().versions().size() == 2);
+        assertThat(node.engine().alarms()).anyMatch(alarm -> alarm.message().contains("cannot be recalled"));
+        assertThat(node.engine().readability().findLost(node.bucket(), List.of(node.stat("k1"), node.stat("k2"))))
+                .containsExactly(node.stat("k1").version());
         assertThat(steps).filteredOn(Step.FETCHED::equals).hasSize(level == FormatLevel.V25 ? OBJECTS - 2 : 0);
     }
 

@@ -195,7 +195,8 @@ final class DirectoryTransitions implements Transitions {
 
     @Override
     public void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
-        for (List<Generation> some : Batches.byWeight(versions, DirectoryTransitions::estimatePlanBytes, COMMAND_BYTES)) {
+        for (List<Generation> some : Batches.byWeight(versions, DirectoryTransitions::estimatePlanBytes,
+                COMMAND_BYTES)) {
             Outcome outcome = router.propose(new Stay(container, some, until));
             if (!(outcome instanceof Outcome.Done || outcome instanceof Outcome.Refused(Refusal.NoSuchContainer _))) {
                 throw unexpected(outcome);
