@@ -17,6 +17,8 @@ public final class Cohort {
 
     final Traits traits;
     final Instant created;
+    /** The modification time of the file, if a client recorded one and the forecast has read it. */
+    final Optional<Instant> fileTime;
     private final String key;
     private final boolean current;
     double count;
@@ -47,9 +49,11 @@ public final class Cohort {
     record Traits(String bucket, Timeline timeline, String target, boolean copy, int stays, int busy, int sizeClass,
             int ageClass, boolean expected) {}
 
-    Cohort(Traits traits, Instant created, String key, boolean current, double count, double bytes, double parts) {
+    Cohort(Traits traits, Instant created, Optional<Instant> fileTime, String key, boolean current, double count,
+            double bytes, double parts) {
         this.traits = traits;
         this.created = created;
+        this.fileTime = fileTime;
         this.key = key;
         this.current = current;
         this.count = count;
@@ -97,7 +101,7 @@ public final class Cohort {
     /** Keeps so many versions, and returns the others. */
     Cohort split(double kept) {
         double part = 1 - kept / count;
-        Cohort rest = new Cohort(traits, created, key, current, count - kept, bytes * part, parts * part);
+        Cohort rest = new Cohort(traits, created, fileTime, key, current, count - kept, bytes * part, parts * part);
         count = kept;
         bytes -= rest.bytes;
         parts -= rest.parts;

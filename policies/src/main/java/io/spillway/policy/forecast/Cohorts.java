@@ -1,5 +1,6 @@
 package io.spillway.policy.forecast;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -67,9 +68,10 @@ public final class Cohorts {
         }
         Timeline timeline = timelines.of(version, alike, expected);
         if (!timeline.isIdle() || protects || version.target().isPresent()) {
+            Optional<Instant> fileTime = Optional.ofNullable(version.facts().mtime());
             add(new Cohort(new Traits(bucket, timeline, version.target().orElse(Cohort.HERE), version.copy(),
                     ticks.from(version.stays()), ticks.from(version.busy()), sizeClass(version.size()),
-                    Packs.ageClass(version.created(), ticks.at(0)), expected), version.created(),
+                    Packs.ageGroup(version.created(), fileTime, ticks.at(0)), expected), version.created(), fileTime,
                     Objects.requireNonNullElse(version.facts().key(), ""), version.facts().place().isCurrent(), count,
                     bytes,
                     parts));

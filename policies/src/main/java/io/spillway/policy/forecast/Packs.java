@@ -123,8 +123,13 @@ final class Packs {
         this.destinations = destinations;
     }
 
+    /** Groups versions as the tiering engine does: by the age of the version, then by that of its file. */
+    static int ageGroup(Instant created, Optional<Instant> fileTime, Instant now) {
+        return ageClass(created, now) * Long.SIZE + fileTime.map(time -> ageClass(time, now)).orElse(0);
+    }
+
     /** 0 in the first month, 1 in the second, then one for 2 months, for 4 and so on. */
-    static int ageClass(Instant created, Instant now) {
+    private static int ageClass(Instant created, Instant now) {
         return Long.SIZE
                 - Long.numberOfLeadingZeros(Math.max(0, (now.getEpochSecond() - created.getEpochSecond()) / MONTH));
     }

@@ -188,7 +188,7 @@ final class Transfers {
             sent.sort(Comparator.comparing(cohort -> cohort.created));
         }
         for (Packs.Load load : Packs.loads(sent, target,
-                cohort -> fromHere ? Packs.ageClass(cohort.created, batch.planned) : 0)) {
+                cohort -> fromHere ? Packs.ageGroup(cohort.created, cohort.fileTime, batch.planned) : 0)) {
             double reads = fromHere ? 0 : packs.download(load) / load.packs();
             load.cohorts.forEach(cohort -> committed.put(cohort, depart(cohort, route)));
             if (route.way != Way.BACK) {
