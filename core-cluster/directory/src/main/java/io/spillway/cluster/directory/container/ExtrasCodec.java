@@ -48,6 +48,11 @@ final class ExtrasCodec {
         return out.toByteArray();
     }
 
+    /** Returns the CBOR form of stored attributes, which is the same at every format level. */
+    static byte[] canonical(byte[] stored) {
+        return stored[0] == COMPACT ? Cbor.encode(decode(stored)) : stored;
+    }
+
     static Extras decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (in.get() != COMPACT) {

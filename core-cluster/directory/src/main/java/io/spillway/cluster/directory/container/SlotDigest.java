@@ -35,7 +35,7 @@ final class SlotDigest {
     static Check of(Database file, Optional<Mark> after, int limit) {
         SlotDigest digest = new SlotDigest();
         List<VersionRow> rows = slots(file, after, limit);
-        rows.forEach(digest::add);
+        rows.forEach(row -> digest.add(file, row));
         return digest.check(file,
                 new Stretch(after,
                         rows.size() < limit ? Optional.empty() : Optional.of(Sections.mark(rows.getLast()))));
@@ -51,7 +51,7 @@ final class SlotDigest {
             for (VersionRow row : page) {
                 inside = inside && stretch.last().filter(last -> StreamCommands.isBehind(row, last)).isEmpty();
                 if (inside) {
-                    digest.add(row);
+                    digest.add(file, row);
                 }
             }
             after = Optional.of(Sections.mark(page.getLast()));
@@ -73,7 +73,18 @@ final class SlotDigest {
                 Optional.of(exemptions), Optional.of(reads));
     }
 
-    private void add(VersionRow row) {
+    /** Two sites may have stored the same attributes at different format levels, and so in different encodings. */
+    private static int checksumAttributes(Database file, VersionRow version) {
+        int stored = version.value().attributes();
+        return stored == 0 ? 0 : file.one("SELECT value FROM attributes WHERE version=?", row -> {
+            row.begin();
+            byte[] value = row.bytes(1);
+            row.requireSum("attributes", stored);
+            return value;
+        }, version.raw()).map(value -> file.checksumOf(ExtrasCodec.canonical(value))).orElse(0);
+    }
+
+    private void add(Database file, VersionRow row) {
         VersionRow.Value value = row.value();
         slots++;
         exemptions = 31 * exemptions + Objects.requireNonNullElse(row.stays(), 0L);
@@ -85,7 +96,7 @@ final class SlotDigest {
         add(ByteBuffer.allocate(5 * Long.BYTES + 2 * Integer.BYTES + 2).putLong(row.size()).putLong(row.created())
                 .putLong(value.stamp()).putLong(value.modifiedMillis())
                 .putLong(value.lock().terms().retention().map(retention -> retention.until().toEpochMilli()).orElse(0L))
-                .putInt(value.metachunks()).putInt(value.attributes()).put((byte) (value.named() ? 1 : 0))
+                .putInt(value.metachunks()).putInt(checksumAttributes(file, row)).put((byte) (value.named() ? 1 : 0))
                 .put((byte) (row.isMarker() ? 1 : 0)).array());
         add(value.blocksDigest());
         add(Ids.utf8(value.etag()));
