@@ -1,6 +1,5 @@
 package io.spillway.appliance.command;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,13 +7,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.spillway.appliance.wiring.TierOnDisk;
+import io.spillway.tier.pack.CompressedFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 class InlineBackupTest extends DisasterScenario {
     private TierOnDisk node;
+
+    @TempDir
+    private Path scratch;
 
     @BeforeEach
     void startWithAPlainTarget() throws Exception {
@@ -33,9 +37,11 @@ class InlineBackupTest extends DisasterScenario {
         }
     }
 
-    private boolean isInTarget(String key) throws IOException {
+    private boolean isInTarget(String key) throws Exception {
         for (Path file : files("cold", "/backups/")) {
-            if (Files.readString(file, StandardCharsets.ISO_8859_1).contains("the text of " + key + ".")) {
+            Path plain = Files.write(scratch.resolve("backup"), Files.readAllBytes(file));
+            CompressedFile.decompress(plain);
+            if (Files.readString(plain, StandardCharsets.ISO_8859_1).contains("the text of " + key + ".")) {
                 return true;
             }
         }
