@@ -3,6 +3,7 @@ package io.spillway.appliance.command;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -39,7 +40,9 @@ class InlineBackupTest extends DisasterScenario {
 
     private boolean isInTarget(String key) throws Exception {
         for (Path file : files("cold", "/backups/")) {
-            Path plain = Files.write(scratch.resolve("backup"), Files.readAllBytes(file));
+            // A folder target appends a trailer of 40 bytes to each object.
+            byte[] stored = Files.readAllBytes(file);
+            Path plain = Files.write(scratch.resolve("backup"), Arrays.copyOf(stored, stored.length - 40));
             CompressedFile.decompress(plain);
             if (Files.readString(plain, StandardCharsets.ISO_8859_1).contains("the text of " + key + ".")) {
                 return true;
