@@ -52,7 +52,7 @@ final class PackMemory {
         return new Reservation(route, Math.clamp(bytes, minReservation, capacity));
     }
 
-    /** The share of one batch, which can be acquired again after it was closed. Not thread-safe. */
+    /** One batch's part of the memory budget. It can be acquired again after it was closed. Not thread-safe. */
     final class Reservation implements AutoCloseable {
         private final String route;
         private final long bytes;

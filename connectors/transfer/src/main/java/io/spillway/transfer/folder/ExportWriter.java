@@ -32,7 +32,7 @@ final class ExportWriter implements Closeable {
     private static final int MIN_FILES_TO_SHARE_SYNC = 16;
 
     private final Destination destination;
-    /** Open since before the first write, if one sync of its file system will cover the files. */
+    /** The export's folder for syncfs, opened before the first write so that the sync reports every write error. */
     private final Optional<OpenFolder> syncRoot;
     private final Map<Path, List<ExportedFile>> unpublished = new LinkedHashMap<>();
     private @Nullable OpenFolder current;

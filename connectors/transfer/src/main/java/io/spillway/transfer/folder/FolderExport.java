@@ -453,7 +453,7 @@ public final class FolderExport implements Transfer {
 
         /** A folder gets its time and mode only now: writing into it changes the one, and the other may forbid writing. */
         private Optional<FileStatus> settled(ExportedFile file, Tally tally) throws IOException {
-            // Attributes are set by path, so that path is checked again.
+            // A folder's attributes are set through its path, so the path is checked for symbolic links again.
             Optional<FileStatus> existing = file
                     .existing(file.type() == FileStatus.FOLDER ? new HashMap<>() : realFolders);
             if (file.type() != FileStatus.FOLDER || existing.filter(it -> it.type() == FileStatus.FOLDER).isEmpty()) {

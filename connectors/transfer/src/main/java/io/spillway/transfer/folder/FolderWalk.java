@@ -153,7 +153,7 @@ final class FolderWalk {
         private final Path folder;
         private final String segment;
         private final String name;
-        /** Whether the walk that this one resumes has returned the entry. */
+        /** Whether the entry was already returned before the checkpoint from which this walk resumes. */
         private final boolean seen;
         private final String resumeBelow;
         private boolean examined;

@@ -27,7 +27,7 @@ final class BackupJournal {
     private static final long TRIMMED_AT_ONCE = 100_000;
     /** Emptying the whole table frees pages without visiting their rows. Later trims remove a longer journal. */
     private static final long TRUNCATED_AT_ONCE = 20 * TRIMMED_AT_ONCE;
-    /** A shorter journal takes less than a MiB. */
+    /** A journal with fewer entries takes less than a MiB, and is not worth stopping. */
     private static final long MIN_OUTGROWN = 15_000;
 
     /** The table name in the last entry of a journal whose triggers are gone. */
