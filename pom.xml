@@ -41,7 +41,7 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <!-- Libraries: each version stands here once; docs/adr/0002-libraries.md says why these. -->
+    <!-- Libraries: each version stands here once; docs/internals/adr/0002-libraries.md says why these. -->
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.6</assertj.version>
     <axe.version>4.11.3</axe.version>
@@ -115,7 +115,7 @@
     <tests.quiet>true</tests.quiet>
     <unit.test.reports>surefire-reports</unit.test.reports>
     <system.test.reports>failsafe-reports</system.test.reports>
-    <!-- The tests of "verify". .ci/long runs the other ones; docs/testing.md describes the stages. -->
+    <!-- The tests of "verify". .ci/long runs the other ones; docs/internals/testing.md describes the stages. -->
     <unit.test.groups>!slow</unit.test.groups>
     <system.test.groups>journey</system.test.groups>
     <!-- The tests of .ci/qualify. Each tag has a profile of its name. -->

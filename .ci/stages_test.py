@@ -17,7 +17,7 @@ class StagesTest(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.root)
         shutil.copytree(HERE, self.root / ".ci")
         shutil.copy(HERE.with_name("pom.xml"), self.root)
-        self.write("docs/testing.md", "")
+        self.write("docs/internals/testing.md", "")
 
     def write(self, name: str, text: str) -> Path:
         (self.root / name).parent.mkdir(parents=True, exist_ok=True)
@@ -58,7 +58,7 @@ class StagesTest(unittest.TestCase):
                 self.assertIn(remedy, done.stderr)
 
     def test_a_front_door_test_may_not_leave_ci(self) -> None:
-        self.write("docs/testing.md", "## Front-door tests\n\n| Swift | `SwiftIT#works` |\n")
+        self.write("docs/internals/testing.md", "## Front-door tests\n\n| Swift | `SwiftIT#works` |\n")
         self.source("SwiftIT", "class SwiftIT")
         self.assertEqual(self.script("stages").returncode, 0)
         self.source("SwiftIT", '@Tag("faults")\nclass SwiftIT')

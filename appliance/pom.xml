@@ -224,7 +224,7 @@
       </build>
     </profile>
     <profile>
-      <!-- ./mvnw package -Ppackages -DskipTests: the files of a release, in target/ (docs/releasing.md). -->
+      <!-- ./mvnw package -Ppackages -DskipTests: the files of a release, in target/ (docs/internals/releasing.md). -->
       <id>packages</id>
       <build>
         <plugins>

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Starts the reader; see docs/reader.md."""
+"""Starts the reader; see docs/operations/reader.md."""
 
 import sys
 from pathlib import Path

@@ -1,4 +1,4 @@
-# A cluster of three nodes on one host. docs/install.md shows how to create .env and secrets/cluster-secret.
+# A cluster of three nodes on one host. docs/guides/install.md shows how to create .env and secrets/cluster-secret.
 name: spillway
 
 x-node: &node

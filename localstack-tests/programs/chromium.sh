@@ -17,4 +17,4 @@ s3 chromium/put | cmp - original/large
 s3 chromium/inbox/r%C3%A9sum%C3%A9%201.bin | cmp - original/large
 
 # No version: Debian replaces it every few weeks.
-report Chromium "form POST with redirect; presigned PUT and GET across origins; a DELETE that CORS blocks" "a [CORS rule](web.md#cors)"
+report Chromium "form POST with redirect; presigned PUT and GET across origins; a DELETE that CORS blocks" "a [CORS rule](../guides/web.md#cors)"

@@ -84,7 +84,7 @@ version() {
     "$@" | grep -oE '[0-9]+\.[0-9]+' | sed -n 1p
 }
 
-# report PROGRAM ROUND_TRIP SETTINGS: the row that docs/s3.md must contain.
+# report PROGRAM ROUND_TRIP SETTINGS: the row that docs/reference/s3.md must contain.
 report() {
     echo "| $1 | $2 | $3 |" >row.md
 }

@@ -1,1 +1,1 @@
-"""Reads buckets from a downloaded Spillway target. It is written from docs/formats alone, and tests those pages."""
+"""Reads buckets from a downloaded target. It is written from docs/internals/formats alone, as their test."""

@@ -1,4 +1,4 @@
-"""Derives a file's type, mode and time from user metadata (docs/formats/file-extensions.md)."""
+"""Derives a file's type, mode and time from user metadata (docs/internals/formats/file-extensions.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Chooses a backup and rebuilds its database (docs/formats/backups.md and target-owner.md)."""
+"""Chooses a backup and rebuilds its database (docs/internals/formats/backups.md and target-owner.md)."""
 
 from __future__ import annotations
 

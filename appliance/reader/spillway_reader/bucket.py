@@ -1,4 +1,4 @@
-"""Reads versions and their locations from a bucket's database (docs/formats/container-file.md)."""
+"""Reads versions and their locations from a bucket's database (docs/internals/formats/container-file.md)."""
 
 from __future__ import annotations
 

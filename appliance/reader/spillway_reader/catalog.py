@@ -1,4 +1,4 @@
-"""Finds buckets by name, with the backup of the namespace (docs/formats/backups.md)."""
+"""Finds buckets by name, with the backup of the namespace (docs/internals/formats/backups.md)."""
 
 from __future__ import annotations
 

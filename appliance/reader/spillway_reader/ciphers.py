@@ -1,4 +1,4 @@
-"""Removes both layers of encryption (docs/formats/encrypted-object.md and server-side-encryption.md)."""
+"""Removes both layers of encryption (docs/internals/formats/encrypted-object.md and server-side-encryption.md)."""
 
 from __future__ import annotations
 

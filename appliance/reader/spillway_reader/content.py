@@ -1,4 +1,4 @@
-"""Reads and verifies the bytes of a version (docs/formats/remote-pack.md)."""
+"""Reads and verifies the bytes of a version (docs/internals/formats/remote-pack.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Decodes the values within rows: fields, CBOR and places (docs/formats/log-commands.md)."""
+"""Decodes the values within rows: fields, CBOR and places (docs/internals/formats/log-commands.md)."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ class Fields:
 
 
 def decode_attributes(data: bytes) -> Any:
-    """Returns either form of a row of the table attributes as its CBOR map (docs/formats/container-file.md)."""
+    """Returns either form of an attributes row as its CBOR map (docs/internals/formats/container-file.md)."""
     if not data.startswith(COMPACT_ATTRIBUTES):
         return Fields([data]).cbor()
     fields = Fields([data[1:]])

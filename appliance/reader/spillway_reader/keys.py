@@ -1,4 +1,4 @@
-"""Unwraps the account keys that a target holds (docs/formats/encrypted-object.md)."""
+"""Unwraps the account keys that a target holds (docs/internals/formats/encrypted-object.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Joins the segments of Swift large objects (docs/formats/swift.md)."""
+"""Joins the segments of Swift large objects (docs/internals/formats/swift.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Finds objects in a folder target (docs/formats/directory-target.md) or in a downloaded bucket."""
+"""Finds objects in a folder target (docs/internals/formats/directory-target.md) or in a downloaded bucket."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds every file of a release in TARGET_FOLDER (docs/releasing.md). The Maven profile "packages" runs it.
+# Builds every file of a release in TARGET_FOLDER (docs/internals/releasing.md). The Maven profile "packages" runs it.
 #   package.sh VERSION TARGET_FOLDER     needs spillway/lib and bom.json in TARGET_FOLDER; JAVA_HOME is a JDK 25
 set -euo pipefail
 umask 022

@@ -1,4 +1,4 @@
-# Configuration of Spillway. /usr/share/doc/spillway/docs/configuration.md lists every key.
+# Configuration of Spillway. /usr/share/doc/spillway/docs/reference/configuration.md lists every key.
 # After a change: systemctl restart spillway
 data: /var/lib/spillway
 

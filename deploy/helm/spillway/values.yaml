@@ -22,10 +22,10 @@ cluster:
 # Buckets to create at the first start.
 buckets: []
 
-# The content of spillway.yaml (docs/configuration.md). The chart sets data, the addresses and the peers.
+# The content of spillway.yaml (docs/reference/configuration.md). The chart sets data, the addresses and the peers.
 configuration: {}
 
-# A configuration folder (docs/config.md), which the container "config" of the first pod applies.
+# A configuration folder (docs/guides/config.md), which the container "config" of the first pod applies.
 config:
   # The text of each file by its path, such as appliance.yaml and buckets/photos.yaml.
   files: {}

@@ -1,4 +1,4 @@
-//! The imports of docs/formats/function-abi.md.
+//! The imports of docs/internals/formats/function-abi.md.
 
 use crate::{Error, Result};
 

@@ -1,5 +1,5 @@
 # What Azure Blob Storage charges: pay as you go, LRS, flat namespace. Prices of requests are for 1,000; Azure quotes 10,000.
-# docs/azure.md names the sources and what is unverified.
+# docs/reference/azure.md names the sources and what is unverified.
 # A rehydration is an Archive read plus the write of a Hot copy, which then serves the reads. Azure has no bulk priority.
 apiVersion: spillway/v1
 prices: azure

@@ -28,8 +28,8 @@ import io.spillway.cluster.api.state.StateTable;
 import io.spillway.functions.api.UsageSource;
 
 /**
- * Each account's usage by month, in replicated rows (docs/formats/statistics.md). A line's bytes and price hold from its time until
- * the next save, also across an outage, so any node can bring it up to date.
+ * Each account's usage by month, in replicated rows (docs/internals/formats/statistics.md). A line's bytes and price
+ * hold from its time until the next save, also across an outage, so any node can bring it up to date.
  */
 public final class UsageLedger implements StateTable {
     static final String BYTES = "@bytes";

@@ -160,7 +160,7 @@ final class DemoCloud {
 
     private static long countBytes(Path folder) throws DemoException {
         try {
-            // See docs/formats/directory-target.md for the suffix.
+            // See docs/internals/formats/directory-target.md for the suffix.
             return new SourceTree(folder).bytes(file -> file.toString().endsWith(".object"));
         } catch (IOException e) {
             throw new DemoException("the folder " + folder + " cannot be read: " + e, e);

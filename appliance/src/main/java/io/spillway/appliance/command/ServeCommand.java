@@ -76,7 +76,7 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
 
     /** Where a command that needs the node's configuration takes it from. */
     static final class ConfigurationOptions {
-        @Option(names = "--config", paramLabel = "FILE", description = "The configuration file; docs/configuration.md lists its keys.")
+        @Option(names = "--config", paramLabel = "FILE", description = "The configuration file; docs/reference/configuration.md lists its keys.")
         private Optional<Path> file = Optional.empty();
 
         @Option(names = "--data", paramLabel = "DIR", description = "The data directory (default: ${env:SPILLWAY_DATA:-spillway-data}).")

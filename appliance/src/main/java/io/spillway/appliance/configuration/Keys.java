@@ -20,7 +20,10 @@ import static io.spillway.appliance.configuration.Key.Shape.FAMILY;
 import static io.spillway.appliance.configuration.Key.Shape.LIST;
 import static io.spillway.appliance.configuration.Key.Shape.SINGLE;
 
-/** Every key that the appliance knows, with its default. The table in {@code docs/configuration.md} is made from it. */
+/**
+ * Every key that the appliance knows, with its default. The table in {@code docs/reference/configuration.md} is made
+ * from it.
+ */
 final class Keys {
     static final Key<Path> DATA = new Key<>("data", SINGLE, ValueType.PATH, "spillway-data",
             "The node's data directory: identity, metadata and credentials. Each node needs its own.");

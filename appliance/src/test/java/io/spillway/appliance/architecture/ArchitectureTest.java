@@ -19,7 +19,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-/** The house of docs/architecture.md: who may know whom, ourselves and the libraries. */
+/** The house of docs/internals/architecture.md: who may know whom, ourselves and the libraries. */
 @ArchTag("slow")
 @AnalyzeClasses(packages = "io.spillway", importOptions = {ImportOption.DoNotIncludeTests.class})
 class ArchitectureTest {
@@ -29,7 +29,7 @@ class ArchitectureTest {
         public void check(JavaClass type, ConditionEvents events) {
             events.add(new SimpleConditionEvent(type, Module.of(type).isPresent(),
                     type.getFullName()
-                            + " is in no module of this test; name its module here and in docs/architecture.md"));
+                            + " is in no module of this test; name its module here and in docs/internals/architecture.md"));
         }
     });
 

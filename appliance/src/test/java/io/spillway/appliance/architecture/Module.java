@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import com.tngtech.archunit.core.domain.JavaClass;
 
 /**
- * A module by its root package, and the others that it may know, as docs/architecture.md draws them.
+ * A module by its root package, and the others that it may know, as docs/internals/architecture.md draws them.
  *
  * @param root below {@code io.spillway}
  */

@@ -15,7 +15,7 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Keeps {@code docs/commands.md} true: it is made of what the commands say of themselves. */
+/** Keeps {@code docs/reference/commands.md} true: it is made of what the commands say of themselves. */
 class CommandDocumentTest {
     private static final int WIDTH = 110;
 

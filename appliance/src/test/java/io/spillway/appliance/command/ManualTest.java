@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
@@ -78,6 +80,27 @@ class ManualTest {
         }
         assertThat(broken).isEmpty();
         assertThat(links).isGreaterThan(100);
+    }
+
+    /** Releases name these pages in errors, alarms, help, alert rules, service units and deployment files. */
+    @ParameterizedTest
+    @ValueSource(strings = {"config", "configuration", "credentials", "formats/function-abi", "identities", "install",
+            "mount", "operations", "policy-guide", "s3", "targets"})
+    void aPathThatAReleasePrintsLinksToTheCurrentPage(String name) throws IOException {
+        Path page = ROOT.resolve("docs/" + name + ".md");
+        assertThat(find(LINK, prose(page))).isNotEmpty()
+                .allSatisfy(link -> assertThat(anchors(page.resolveSibling(link.split("#")[0]))).isNotEmpty());
+    }
+
+    @Test
+    void guidesAndOperationsCanBeReadInAnEvening() throws IOException {
+        int words = 0;
+        for (Path page : pages()) {
+            if (page.getParent().endsWith("guides") || page.getParent().endsWith("operations")) {
+                words += Files.readString(page).split("\\s+").length;
+            }
+        }
+        assertThat(words).as("words in guides and operations; move edge cases to docs/reference").isBetween(1, 30_000);
     }
 
     private static Stream<ParameterException> parse(CommandLine parser, String line) {

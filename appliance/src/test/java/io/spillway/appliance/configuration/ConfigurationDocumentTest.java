@@ -12,9 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Keeps {@code docs/configuration.md} true: its table is made from the keys, and its example is loaded. */
+/** Keeps {@code docs/reference/configuration.md} true: its table is made from the keys, and its example is loaded. */
 class ConfigurationDocumentTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "configuration.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "reference", "configuration.md");
     private static final Pattern EXAMPLE = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
     @Test

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StatePlace;
 import org.junit.jupiter.api.Test;
 
-/** Generates the table of {@code docs/state.md} from the catalogue. */
+/** Generates the table of {@code docs/reference/state.md} from the catalogue. */
 class StateDocumentTest {
     @Test
     void theTableIsTheCatalogue() throws IOException {

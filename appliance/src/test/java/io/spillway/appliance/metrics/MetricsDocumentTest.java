@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Keeps {@code docs/metrics.md} true, and the dashboard and the alert rules with it. */
+/** Keeps {@code docs/reference/metrics.md} true, and the dashboard and the alert rules with it. */
 class MetricsDocumentTest {
     private static final Path FOLDER = Path.of("..", "docs", "monitoring");
     private static final Pattern HELP = Pattern.compile("# HELP (\\S+) (.*)");

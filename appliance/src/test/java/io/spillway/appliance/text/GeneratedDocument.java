@@ -15,13 +15,13 @@ public record GeneratedDocument(String name, Class<?> test) {
      * @param made turns the document as it is into the one that it should be
      */
     public void check(UnaryOperator<String> made) throws IOException {
-        Path file = Path.of("..", "docs", name);
+        Path file = Path.of("..", "docs", "reference", name);
         String found = Files.readString(file);
         if (Boolean.getBoolean("spillway.regenerate")) {
             Files.writeString(file, made.apply(found));
             return;
         }
-        assertThat(found).as("docs/%s is out of date; run ./mvnw -pl appliance -am test -Dtest=%s "
+        assertThat(found).as("docs/reference/%s is out of date; run ./mvnw -pl appliance -am test -Dtest=%s "
                 + "-Dsurefire.failIfNoSpecifiedTests=false -Dspillway.regenerate=true", name, test.getSimpleName())
                 .isEqualTo(made.apply(found));
     }

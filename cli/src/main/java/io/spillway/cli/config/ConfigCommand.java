@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "config", description = {"Keeps the appliance's settings in a folder, such as in git.",
-        "The folder describes namespaces, accounts, targets, prices, webhooks, alerts, buckets, replication and policies. See docs/config.md."}, footer = {
+        "The folder describes namespaces, accounts, targets, prices, webhooks, alerts, buckets, replication and policies. See docs/guides/config.md."}, footer = {
                 "%nExamples:", "  spillway config export appliance", "  spillway config diff appliance",
                 "  spillway config apply appliance"})
 public final class ConfigCommand extends ConsoleCommand {

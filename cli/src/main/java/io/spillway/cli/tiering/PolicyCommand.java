@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "policy", description = {
         "Manages the rules that move and delete objects.",
-        "See docs/policy-guide.md for the policy language."}, footer = {"%nExamples:",
+        "See docs/reference/policies.md for the policy language."}, footer = {"%nExamples:",
                 "  spillway policy plan archive.yaml", "  spillway policy apply archive.yaml",
                 "  spillway policy history archive"})
 public final class PolicyCommand extends ConsoleCommand {
@@ -112,7 +112,7 @@ public final class PolicyCommand extends ConsoleCommand {
 
     private static String text(LifecycleAnswer[] lifecycles) {
         if (lifecycles.length == 0) {
-            return "no bucket has lifecycle rules; S3 clients set them, see docs/s3.md\n";
+            return "no bucket has lifecycle rules; S3 clients set them, see docs/reference/s3.md\n";
         }
         TextTable table = new TextTable("BUCKET", "NEXT RUN", "RULE", "ACTION");
         for (LifecycleAnswer lifecycle : lifecycles) {

@@ -10,7 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * A systematic Reed-Solomon code with a Cauchy matrix, as docs/formats/reed-solomon.md defines it. Thread-safe.
+ * A systematic Reed-Solomon code with a Cauchy matrix, as docs/internals/formats/reed-solomon.md defines it.
+ * Thread-safe.
  *
  * <p>
  * A stripe is an array of direct buffers: the data cells, then the parity cells. Access is absolute from index 0;

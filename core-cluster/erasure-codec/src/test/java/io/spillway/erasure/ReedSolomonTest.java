@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class ReedSolomonTest {
-    /** The test vector of docs/formats/reed-solomon.md. */
+    /** The test vector of docs/internals/formats/reed-solomon.md. */
     private static final List<String> VECTOR = List.of("00010203", "10203040", "deadbeef", "ff807f01", "7009e896",
             "3334dc06", "e5b1ae7a", "c81191ee");
     /** Bytes after the length, which no call may change. */

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Encodes master.key. See docs/formats/server-side-encryption.md. */
+/** Encodes master.key. See docs/internals/formats/server-side-encryption.md. */
 final class MasterKeyFile {
     static final int KEY_BYTES = 32;
     /** Each interrupted rotation in a cluster leaves one key, until a rotation completes. */

@@ -23,7 +23,7 @@ import io.spillway.functions.sandbox.HostCall;
 import io.spillway.functions.sandbox.Scheduler;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the host calls of one invocation, as docs/formats/function-abi.md defines them. */
+/** Serves the host calls of one invocation, as docs/internals/formats/function-abi.md defines them. */
 final class HostCalls implements Scheduler.Host {
     private static final int NOT_FOUND = -1;
     private static final int DENIED = -2;

@@ -3,7 +3,10 @@ package io.spillway.functions.sandbox;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-/** Everything that a module may import, as in docs/formats/function-abi.md. In a signature, i is i32 and I is i64. */
+/**
+ * Everything that a module may import, as in docs/internals/formats/function-abi.md. In a signature, i is i32 and I is
+ * i64.
+ */
 public enum HostCall {
     GET_EVENT("spillway", "ii:i"), GET_RESULT("spillway", "ii:i"), //
     STAT_OBJECT, LIST_OBJECTS, READ_OBJECT, WRITE_OBJECT, TAG_OBJECT, HTTP_REQUEST, GET_USAGE, LOG_LINE, REJECT, SET_CONTENT_TYPE,

@@ -69,11 +69,11 @@ final class ModuleRules {
             String name = wanted.module() + "." + wanted.name();
             if (call.isEmpty() || !(wanted instanceof FunctionImport function)) {
                 throw new FunctionException("the module has the unknown import " + name
-                        + "; import only WASI preview 1 and the host calls of docs/formats/function-abi.md");
+                        + "; import only WASI preview 1 and the host calls of docs/internals/formats/function-abi.md");
             }
             if (!call.get().accepts(signature(module.typeSection().getType(function.typeIndex())))) {
                 throw new FunctionException("the module imports " + name
-                        + " with the wrong type; declare it as in docs/formats/function-abi.md");
+                        + " with the wrong type; declare it as in docs/internals/formats/function-abi.md");
             }
         }
     }

@@ -133,7 +133,7 @@ public final class IamService implements IamApi {
             actions = table;
         }
         return table.find(name).orElseThrow(() -> new IamException(Code.INVALID_ACTION,
-                "The action \"" + name + "\" is not supported; docs/identities.md lists those that are."));
+                "The action \"" + name + "\" is not supported; docs/reference/identities.md lists those that are."));
     }
 
     private Map<String, ?> change(IamApi.Request request, ActionCall.Action action) throws IamException {

@@ -67,7 +67,7 @@ class ProgramsIT {
 
         run(script, work);
 
-        assertThat(documentedRows()).as("the table of programs in docs/s3.md")
+        assertThat(documentedRows()).as("the table of programs in docs/reference/s3.md")
                 .contains(Files.readString(work.resolve("row.md")).strip());
     }
 
@@ -77,7 +77,7 @@ class ProgramsIT {
     }
 
     private static List<String> documentedRows() throws IOException {
-        return Files.readAllLines(Path.of("../docs/s3.md")).stream().dropWhile(line -> !line.startsWith("| Program |"))
+        return Files.readAllLines(Path.of("../docs/reference/s3.md")).stream().dropWhile(line -> !line.startsWith("| Program |"))
                 .skip(2).takeWhile(line -> line.startsWith("|")).toList();
     }
 

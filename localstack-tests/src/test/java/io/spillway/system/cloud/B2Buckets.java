@@ -36,7 +36,7 @@ import io.spillway.system.b2.B2Simulator;
 /** Buckets on the simulator of B2, the adapter on them, and what somebody else does to them. */
 public record B2Buckets(B2Simulator server, B2StorageClient client) implements AutoCloseable {
     public static final String PREFIX = "some prefix/ünter/";
-    /** What docs/targets.md says that a key needs. */
+    /** What docs/reference/targets.md says that a key needs. */
     public static final List<String> NEEDED = List.of("listBuckets", "listFiles", "readFiles", "writeFiles",
             "deleteFiles");
 

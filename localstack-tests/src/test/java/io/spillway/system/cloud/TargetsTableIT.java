@@ -31,10 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The table of {@code docs/targets.md} says what the adapters do, at their defaults and as a probe of each finds it. */
+/**
+ * The table of {@code docs/reference/targets.md} says what the adapters do, at their defaults and as a probe of each
+ * finds it.
+ */
 @ExtendWith({WithLocalStack.class, WithAzurite.class})
 final class TargetsTableIT {
-    private static final Path PAGE = Path.of("../docs/targets.md");
+    private static final Path PAGE = Path.of("../docs/reference/targets.md");
     /** What the service has recommended for years. */
     private static final int B2_RECOMMENDED_PART = 100_000_000;
 

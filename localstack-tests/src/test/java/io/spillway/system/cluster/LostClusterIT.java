@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The procedures of docs/recovery.md, with erasure-coded objects: each needs the volumes of two nodes. */
+/** The procedures of docs/operations/recovery.md, with erasure-coded objects: each needs the volumes of two nodes. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class LostClusterIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -128,7 +128,7 @@ class NodesComeAndGoIT {
         }
     }
 
-    /** As docs/cluster.md tells it. */
+    /** As docs/operations/cluster.md tells it. */
     @Test
     void oneAfterTheOtherIsLockedStoppedAndStartedAgain() throws Exception {
         try (Nodes nodes = Nodes.start(folder, 3)) {

@@ -40,6 +40,8 @@ final class ManualExamplesIT {
     private static final Pattern SCRIPT = Pattern.compile("(?s)```sh tested\n(.*?)```");
     private static final Pattern FILE = Pattern.compile("(?s)```yaml ([\\w.-]+)\n(.*?)```");
 
+    /** These pages have a test of their own, which also checks their output. */
+    private static final Pattern TUTORIALS = Pattern.compile("guides/(offload|disaster|policy)\\.md");
     /** A failed example must not leave its node running. */
     private static final String END_JOBS = "trap 'kill -9 $(jobs -p) 2>/dev/null || true; wait' EXIT\n";
 
@@ -83,9 +85,9 @@ final class ManualExamplesIT {
 
     static List<Path> pagesWithExamples() throws IOException {
         List<Path> pages = new ArrayList<>();
-        try (Stream<Path> files = Files.list(Path.of("../docs"))) {
+        try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
             for (Path page : files.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {
-                if (SCRIPT.matcher(Files.readString(page)).find()) {
+                if (!TUTORIALS.matcher(page.toString()).find() && SCRIPT.matcher(Files.readString(page)).find()) {
                     pages.add(page);
                 }
             }

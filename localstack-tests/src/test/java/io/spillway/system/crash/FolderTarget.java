@@ -13,7 +13,7 @@ import io.spillway.system.command.CommandProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A folder as a target, and what stands in it as docs/formats/directory-target.md has it. */
+/** A folder as a target, and what stands in it as docs/internals/formats/directory-target.md has it. */
 record FolderTarget(String name, Path folder) {
     void add(Path data) throws Exception {
         CommandProcess added = CommandProcess.run("target", "add", name, "--type", "directory", "--path", folder,

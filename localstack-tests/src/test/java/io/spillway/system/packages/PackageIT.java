@@ -152,7 +152,7 @@ class PackageIT {
     private void assertShipsReader(String program, String documents) throws Exception {
         succeed("test", "-x", program + "/reader/spillway-reader.py");
         succeed("ls", program + "/reader/requirements.txt", program + "/reader/spillway_reader/cli.py",
-                documents + "/docs/reader.md", documents + "/docs/formats/remote-pack.md");
+                documents + "/docs/operations/reader.md", documents + "/docs/internals/formats/remote-pack.md");
     }
 
     private void tier(Bucket bucket, String profile) throws Exception {

@@ -244,7 +244,7 @@ class RentedSiteIT {
         }
     }
 
-    /** Installs the newest package into a folder, as docs/install.md says, and answers its launcher. */
+    /** Installs the newest package into a folder, as docs/guides/install.md says, and answers its launcher. */
     private Path install() throws Exception {
         try (Stream<Path> files = Files.list(MADE)) {
             Path made = files.filter(file -> file.toString().endsWith(".tar.gz")).max(Path::compareTo).orElseThrow(

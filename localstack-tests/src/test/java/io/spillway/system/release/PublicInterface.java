@@ -44,11 +44,13 @@ final class PublicInterface {
     /** @param tree a checkout that has been built */
     static SortedSet<String> of(Path tree) throws IOException, InterruptedException {
         PublicInterface found = new PublicInterface(openApi(tree.resolve("appliance/target/spillway/lib")));
-        found.commands(Files.readString(tree.resolve("docs/commands.md")));
+        // Earlier releases keep the generated pages directly in docs.
+        Path reference = tree.resolve(Files.isDirectory(tree.resolve("docs/reference")) ? "docs/reference" : "docs");
+        found.commands(Files.readString(reference.resolve("commands.md")));
         found.commands(Release.run(tree, "env", "SPILLWAY_BUILD=never", "./spillway", "demo", "--help"));
-        ROW.matcher(Files.readString(tree.resolve("docs/configuration.md"))).results()
+        ROW.matcher(Files.readString(reference.resolve("configuration.md"))).results()
                 .forEach(row -> words(row.group(1)).forEach(key -> found.lines.add("setting " + key)));
-        Path metrics = tree.resolve("docs/metrics.md");
+        Path metrics = reference.resolve("metrics.md");
         if (Files.exists(metrics)) {
             ROW.matcher(Files.readString(metrics)).results().forEach(found::metric);
         }

@@ -140,7 +140,7 @@ final class ReleaseProgram {
         if (release != Release.FORMAT_1) {
             restore.addAll(List.of("--recovery-key", "recovery-key", "--trust-plain-backups", "--yes"));
         } else if (lib.equals(PackagedAppliance.lib())) {
-            // Format 1 did not ask, and format 23 promises to: see docs/upgrade.md.
+            // Format 1 did not ask, and format 23 promises to: see docs/operations/upgrade.md.
             restore.add("--yes");
         }
         Release.run(folder, "cp", "-a", PLAIN, "copy");

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A program written against a release keeps working. */
 @Order(1)
 class ReleasedInterfaceIT {
-    /** The field is there, and null: see docs/upgrade.md. */
+    /** The field is there, and null: see docs/operations/upgrade.md. */
     private static final String NO_LONGER_COMPUTED = "explain plain/sliced .placement.metachunks[].remote.sha256 string";
 
     /** The manual leaves out old spellings of commands, so CommandGrammarTest asks the parser for those. */

@@ -28,7 +28,7 @@ abstract class ServiceContract implements CloudStoreContract, OwnershipContract 
 
     abstract S3Access access();
 
-    /** What detection has to find, and what docs/s3-services.md says of the service. */
+    /** What detection has to find, and what docs/reference/s3-services.md says of the service. */
     abstract String dialect();
 
     @BeforeEach

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The fixed seeds of CI, or those that the properties in docs/thrasher.md choose. */
+/** The fixed seeds of CI, or those that the properties in docs/internals/thrasher.md choose. */
 @Order(1)
 class ThrasherIT {
     private static final String FIXED_SEEDS = "779,152";

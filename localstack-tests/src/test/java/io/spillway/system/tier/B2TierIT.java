@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The tier's promises on a bucket of B2, with a key that may do no more than docs/targets.md says. */
+/** The tier's promises on a bucket of B2, with a key that may do no more than docs/reference/targets.md says. */
 @ExtendWith(WithB2Simulator.class)
 class B2TierIT extends TierContract {
     /** Of this test alone, for its faults. */

@@ -124,7 +124,7 @@ class PairTierIT extends TierScenario {
         everythingReads();
         back("cold");
 
-        // The folder is lost for good, and recreated as docs/recovery.md says.
+        // The folder is lost for good, and recreated as docs/operations/recovery.md says.
         away("near");
         Matcher id = Pattern.compile("identity file with ([0-9a-f-]{36})")
                 .matcher(spillway("target", "probe", "near").out().replaceAll("\\s+", " "));

@@ -18,7 +18,7 @@ class PolicyGuideTest {
     @Test
     void theExampleOfTheGuideIsAPolicy() throws Exception {
         Matcher example = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(Path.of(
-                "../docs/policy-guide.md")));
+                "../docs/reference/policies.md")));
 
         assertThat(example.find()).isTrue();
         assertThat(new PolicyChecker().check(example.group(1), Set.of("b2-archive"))).isInstanceOf(
@@ -39,7 +39,7 @@ class PolicyGuideTest {
 
     private static String recipe(String name) throws Exception {
         return Pattern.compile("(?s)```yaml " + name + ".yaml\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/policy-recipes.md")))
+                .matcher(Files.readString(Path.of("../docs/guides/policy-recipes.md")))
                 .results().findFirst().orElseThrow().group(1);
     }
 }

@@ -21,8 +21,8 @@ import io.spillway.tier.encryption.Sections.Block;
 import io.spillway.tier.pack.PackName.DataKey;
 
 /**
- * The cipher of one encrypted object, as docs/formats/encrypted-object.md has it: a header, a table of its sections, then blocks that can
- * each be decrypted alone. For one thread.
+ * The cipher of one encrypted object, as docs/internals/formats/encrypted-object.md has it: a header, a table of its
+ * sections, then blocks that can each be decrypted alone. For one thread.
  */
 final class EncryptedObject {
     static final int HEADER_BYTES = 76;

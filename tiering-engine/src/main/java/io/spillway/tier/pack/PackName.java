@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import io.spillway.cloud.api.CloudKey;
 
 /**
- * The name of a pack below a target's prefix, as docs/formats/remote-pack.md has it.
+ * The name of a pack below a target's prefix, as docs/internals/formats/remote-pack.md has it.
  *
  * @param dataKey that it is encrypted with; empty if it is plain
  * @param day of the attempt in UTC, {@code yyyy/mm/dd}

@@ -147,7 +147,7 @@ public final class HistoryLocks {
 
     private void refused(Bucket bucket, CloudException reason) {
         alarms.raise(new Key(bucket).subject(), "cannot be set, so the target's credentials can destroy its copy."
-                + " docs/targets.md lists the permissions that it needs: " + reason.getMessage());
+                + " docs/reference/targets.md lists the permissions that it needs: " + reason.getMessage());
     }
 
     private Instant until(Bucket bucket) {

@@ -108,7 +108,7 @@ public final class RetentionGaps {
                         "enable object lock on the target's bucket, or use a target that has it"));
                 case NOT_PERMITTED -> Optional.of(new Cause(
                         "whose credentials may not use object lock: anyone who has them can destroy the objects",
-                        "allow it; docs/targets.md lists the permissions"));
+                        "allow it; docs/reference/targets.md lists the permissions"));
             };
         } catch (CloudException e) {
             return Optional.of(new Cause("which did not say whether it has object lock: " + e.getMessage(),

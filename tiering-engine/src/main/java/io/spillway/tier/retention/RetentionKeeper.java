@@ -286,7 +286,7 @@ public final class RetentionKeeper {
         Consumer<CloudException> refused = reason -> {
             bucket.refused.add(target.name());
             alarms.raise(subject(entry.get(), target), "cannot be set, so the target's credentials can destroy objects"
-                    + " under compliance retention. docs/targets.md lists the permissions that it needs: "
+                    + " under compliance retention. docs/reference/targets.md lists the permissions that it needs: "
                     + reason.getMessage());
         };
         RestoreSet set = bucket.in(target);

@@ -24,7 +24,7 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.tier.target.OwnershipProof;
 
-/** The empty objects whose names record a cluster's timeline in a target (docs/formats/target-owner.md). */
+/** The empty objects whose names record a cluster's timeline in a target (docs/internals/formats/target-owner.md). */
 record TimelineFolder(CloudStore store, ClusterId cluster) {
     /** Heads are named by the complement of their numbers, so that a listing begins with the newest. */
     private static final long COMPLEMENT = 999_999_999_999L;

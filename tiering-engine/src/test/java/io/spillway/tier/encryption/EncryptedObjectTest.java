@@ -46,7 +46,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The format on a real folder: what comes back, what does not, and the example of docs/formats/encrypted-object.md. */
+/**
+ * The format on a real folder: what comes back, what does not, and the example of
+ * docs/internals/formats/encrypted-object.md.
+ */
 class EncryptedObjectTest {
     private static final EncryptionKey KEY = new EncryptionKey("00112233445566778899aabbccddeeff", new byte[32]);
     /** The key whose 32 bytes are 1, wrapped. */
@@ -330,7 +333,7 @@ class EncryptedObjectTest {
     void theExampleOfTheDocumentIsRight() throws Exception {
         Pack pack = TestPacks.of("hello, tier".getBytes(StandardCharsets.US_ASCII), 11);
         byte[] all = encrypted(NAME, pack).open(0).readAllBytes();
-        String document = Files.readString(Path.of("../docs/formats/encrypted-object.md"));
+        String document = Files.readString(Path.of("../docs/internals/formats/encrypted-object.md"));
         String dump = document.lines().filter(line -> line.matches(" +\\d+ \\|.*"))
                 .map(line -> line.split("\\|", -1)[1].replace(" ", "")).collect(Collectors.joining());
         assertThat(document).contains(NAME.value());

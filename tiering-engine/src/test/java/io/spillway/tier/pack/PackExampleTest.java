@@ -20,9 +20,12 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The worked example of docs/formats/remote-pack.md, byte by byte, so that neither can change without the other. */
+/**
+ * The worked example of docs/internals/formats/remote-pack.md, byte by byte, so that neither can change without the
+ * other.
+ */
 class PackExampleTest {
-    private static final Path PAGE = Path.of("..", "docs", "formats", "remote-pack.md");
+    private static final Path PAGE = Path.of("..", "docs/internals/formats", "remote-pack.md");
 
     @Test
     void theExampleOnThePageIsWhatTheWriterWrites() throws IOException {

@@ -5,7 +5,7 @@ import java.util.Set;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 
 /**
- * What a target can do, for engines that choose their way by it and for the table in {@code docs/targets.md}.
+ * What a target can do, for engines that choose their way by it and for the table in {@code docs/reference/targets.md}.
  *
  * @param versions whether writes to one key are kept beside each other
  * @param conditions the conditions of a put that the target decides atomically; {@code ALWAYS} is among them

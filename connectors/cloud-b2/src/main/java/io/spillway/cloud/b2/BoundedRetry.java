@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * When the SDK tries one call again: a bounded number of times, with bounded waits. A call whose repetition would leave a
  * second file is not repeated once it may have been carried out: B2 has no conditional put, and every copy is paid for.
- * Backblaze's own advice is to repeat it (integration checklist); docs/adr/0011-backblaze-b2.md says why we do not.
+ * Backblaze's own advice is to repeat it (integration checklist); docs/internals/adr/0011-backblaze-b2.md says why we
+ * do not.
  */
 final class BoundedRetry implements B2RetryPolicy {
     /** The calls, by the SDK's names, that each make a file of their own. */

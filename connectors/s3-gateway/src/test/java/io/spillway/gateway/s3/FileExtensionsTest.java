@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The contract of docs/formats/file-extensions.md. */
+/** The contract of docs/internals/formats/file-extensions.md. */
 @Tag("slow")
 class FileExtensionsTest extends OnTieredNode {
     private String put(String key) {

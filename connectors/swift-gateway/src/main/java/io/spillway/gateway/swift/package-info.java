@@ -1,4 +1,4 @@
-/** The OpenStack Swift API, served by the S3 gateway's HTTP server on a second port. See docs/swift.md. */
+/** The OpenStack Swift API, served by the S3 gateway's HTTP server on a second port. See docs/reference/swift.md. */
 @NullMarked
 package io.spillway.gateway.swift;
 

@@ -33,7 +33,10 @@ import io.spillway.transfer.job.TransferJob.Survey;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** The stored form of a job: lines of URL-encoded words, as {@code docs/formats/transfer-jobs.md} describes them. */
+/**
+ * The stored form of a job: lines of URL-encoded words, as {@code docs/internals/formats/transfer-jobs.md} describes
+ * them.
+ */
 final class JobText {
     private JobText() {}
 

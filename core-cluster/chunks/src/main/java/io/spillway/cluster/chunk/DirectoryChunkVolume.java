@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A volume on a directory of a local file system that has user extended attributes (ext4, XFS, Btrfs, ZFS, tmpfs).
- * A chunk file holds the chunk's bytes as they are; {@code docs/formats/chunk-file.md} describes it.
+ * A chunk file holds the chunk's bytes as they are; {@code docs/internals/formats/chunk-file.md} describes it.
  */
 public final class DirectoryChunkVolume implements ChunkVolume {
     static final Logger LOG = LoggerFactory.getLogger(DirectoryChunkVolume.class);

@@ -11,7 +11,10 @@ import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.engine.RegistryDirectory;
 
-/** What a site remembers about the settings that it exchanges with its peer; see {@code docs/formats/site-stream.md}. */
+/**
+ * What a site remembers about the settings that it exchanges with its peer; see
+ * {@code docs/internals/formats/site-stream.md}.
+ */
 public record SyncRecord(RegistryDirectory directory, NamespaceName namespace) {
     /** What the other site calls this one. Its policies use that name. */
     public static final String OWN_NAME = "name";

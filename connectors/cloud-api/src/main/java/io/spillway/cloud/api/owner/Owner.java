@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The cluster that a target belongs to, as the marker object says it (docs/formats/target-owner.md).
+ * The cluster that a target belongs to, as the marker object says it (docs/internals/formats/target-owner.md).
  *
  * @param epoch 1 at the first claim; each take-over adds one, so that a former owner can tell that it is one
  */

@@ -6,7 +6,8 @@ import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.TargetCapabilities;
 
 /**
- * Something that a target can do or not, in words: a line of what a probe shows, and a row of {@code docs/targets.md}.
+ * Something that a target can do or not, in words: a line of what a probe shows, and a row of
+ * {@code docs/reference/targets.md}.
  *
  * @param name what it is about
  * @param value how the target has it

@@ -238,7 +238,7 @@ final class ProbeRun {
 
     /** What an operator can do about a failed step. */
     private static final class Remedy {
-        private static final String RIGHTS = "(docs/targets.md lists what is needed)";
+        private static final String RIGHTS = "(docs/reference/targets.md lists what is needed)";
 
         private Remedy() {}
 

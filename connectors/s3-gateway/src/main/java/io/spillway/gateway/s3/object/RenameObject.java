@@ -19,7 +19,7 @@ import io.spillway.gateway.s3.request.Headers;
 import io.spillway.gateway.s3.request.PercentCoding;
 import io.spillway.gateway.s3.request.ResourcePath;
 import io.spillway.gateway.s3.xml.XmlOutput;
-/** RenameObject, and its extension to a prefix; see docs/formats/file-extensions.md. */
+/** RenameObject, and its extension to a prefix; see docs/internals/formats/file-extensions.md. */
 public final class RenameObject {
     private static final String SOURCE = "x-amz-rename-source";
     private static final String TOKEN = "x-amz-client-token";

@@ -14,7 +14,7 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.operation.S3Call;
 import io.spillway.gateway.s3.operation.S3Response;
 
-/** Changes an object's user metadata in place; see docs/formats/file-extensions.md. */
+/** Changes an object's user metadata in place; see docs/internals/formats/file-extensions.md. */
 public final class UpdateMetadata {
     private final FileOperations store;
 

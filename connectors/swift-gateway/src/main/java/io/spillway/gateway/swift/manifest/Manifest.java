@@ -17,7 +17,7 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.gateway.swift.request.Json;
 
-/** The system metadata that makes an object stand for its segments. See docs/formats/swift.md. */
+/** The system metadata that makes an object stand for its segments. See docs/internals/formats/swift.md. */
 public sealed interface Manifest {
     /** The object's bytes list the segments. The ETag ends with a dash and their number, so S3 clients do not take it for an MD5. */
     record Static(long size, String etag) implements Manifest {}

@@ -137,7 +137,7 @@ public final class CredentialsFile {
                     subject + " has no credentials in a form that this type of target reads;"
                             + " write account_key = ... for Azure, or "
                             + B2.id() + " = ... and " + B2.secret()
-                            + " = ... for B2. docs/credentials.md lists all forms");
+                            + " = ... for B2. docs/reference/credentials.md lists all forms");
         } else if (chosen.stream()
                 .anyMatch(profile -> find(profile,
                         Stream.of("role_arn", "sso_session", "sso_start_url", "credential_process")).isPresent())

@@ -4,7 +4,10 @@ import java.util.Arrays;
 
 import io.spillway.cluster.api.format.FormatLevel;
 
-/** How a body is encrypted: an object that was written as one stream, or a part. See docs/formats/server-side-encryption.md. */
+/**
+ * How a body is encrypted: an object that was written as one stream, or a part. See
+ * docs/internals/formats/server-side-encryption.md.
+ */
 public enum CipherFormat {
     /** Keeps the length, and authenticates nothing. */
     CTR("1", FormatLevel.V24, DataKey.BYTES, 0),

@@ -11,7 +11,7 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException.KeyRefused;
 /**
  * The internal metadata that marks an object's stored bytes as ciphertext and holds its wrapped data key. See
- * docs/formats/server-side-encryption.md.
+ * docs/internals/formats/server-side-encryption.md.
  *
  * @param nonces of all parts in order, in base64; empty if the object was written as one stream
  */

@@ -1,4 +1,7 @@
-/** Format levels: which release wrote what is stored, and what may be written now. See docs/adr/0037-format-levels.md. */
+/**
+ * Format levels: which release wrote what is stored, and what may be written now. See
+ * docs/internals/adr/0037-format-levels.md.
+ */
 @NullMarked
 package io.spillway.cluster.api.format;
 

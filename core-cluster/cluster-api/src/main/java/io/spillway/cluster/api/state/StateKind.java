@@ -20,8 +20,8 @@ import static io.spillway.cluster.api.state.StatePlace.Writer.LEADER;
 
 /**
  * The catalogue of all persistent state. Namespace backups, restore, sealing, key rotation, write fencing, site replication and
- * {@code docs/state.md} derive from it. The directory refuses to write an undeclared row, but keeps one that a later release wrote.
- * The names of replicated kinds travel between sites, so they must not change.
+ * {@code docs/reference/state.md} derive from it. The directory refuses to write an undeclared row, but keeps one that
+ * a later release wrote. The names of replicated kinds travel between sites, so they must not change.
  */
 public enum StateKind {
     // spotless:off

@@ -9,7 +9,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** The IAM documents of accounts, as rows of the table {@code setting}; see docs/formats/identities.md. */
+/** The IAM documents of accounts, as rows of the table {@code setting}; see docs/internals/formats/identities.md. */
 public final class IdentityRows {
     /** Followed by the account. */
     public static final String REVISIONS = "iam/revision/";

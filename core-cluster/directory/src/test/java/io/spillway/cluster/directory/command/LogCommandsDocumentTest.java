@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class LogCommandsDocumentTest {
-    private static final Path DOCUMENT = Path.of("..", "..", "docs", "formats", "log-commands.md");
+    private static final Path DOCUMENT = Path.of("..", "..", "docs/internals/formats", "log-commands.md");
 
     @Test
     void theDocumentListsTheNamesOfTheCode() throws IOException {

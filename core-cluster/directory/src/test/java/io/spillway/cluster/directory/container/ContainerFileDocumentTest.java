@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class ContainerFileDocumentTest {
-    private static final Path DOCUMENT = Path.of("..", "..", "docs", "formats", "container-file.md");
+    private static final Path DOCUMENT = Path.of("..", "..", "docs/internals/formats", "container-file.md");
 
     @Test
     void theDocumentShowsTheSchemaOfTheCode() throws IOException {
