@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.spillway.bench.LineObjects.Read;
@@ -26,6 +27,7 @@ final class LineMeter {
     private final LongLine.Shape shape;
     private final LineObjects objects;
     private final Report report;
+    private final Optional<Path> profiler;
     private final Map<Row, Double> rates = new EnumMap<>(Row.class);
 
     interface Work<T> {
@@ -34,11 +36,12 @@ final class LineMeter {
 
     private record Outcome(Read read, ProcessUsage usage) {}
 
-    LineMeter(LongLine line, LongLine.Shape shape, LineObjects objects, Report report) {
+    LineMeter(LongLine line, LongLine.Shape shape, LineObjects objects, Report report, Optional<Path> profiler) {
         this.line = line;
         this.shape = shape;
         this.objects = objects;
         this.report = report;
+        this.profiler = profiler;
     }
 
     /** A program that moves the whole load, and returns what it used. */
@@ -56,6 +59,7 @@ final class LineMeter {
 
     void reads(Row row, List<Appliance> nodes, Work<Read> work) throws IOException, InterruptedException {
         Servers servers = Servers.of("Spillway", nodes);
+        profile("start", nodes.getFirst(), row);
         measure(row, () -> {
             for (Appliance node : nodes) {
                 ProcessUsage.forgetPeak(node.pid());
@@ -63,6 +67,13 @@ final class LineMeter {
             ProcessUsage before = servers.usage();
             return new Outcome(work.run(), servers.usage().since(before));
         });
+        profile("stop", nodes.getFirst(), row);
+    }
+
+    private void profile(String verb, Appliance node, Row row) throws IOException, InterruptedException {
+        if (profiler.isPresent()) {
+            Programs.run(profiler.get(), verb, node.pid(), row + "-" + objects.kind());
+        }
     }
 
     <T> T acrossTheLine(Work<T> work) throws IOException, InterruptedException {

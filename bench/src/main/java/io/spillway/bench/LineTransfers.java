@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.spillway.bench.LineOptions.Row;
@@ -17,7 +18,8 @@ import io.spillway.bench.cloud.B2Simulator;
 import io.spillway.bench.cloud.LongLine;
 
 /** Everything that moves bytes across a long line, beside rclone. Each load gets fresh servers. */
-record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) implements Scenario {
+record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone,
+        Optional<Path> profiler) implements Scenario {
     private static final List<String> TUNED = List.of("--transfers", "64", "--checkers", "64",
             "--multi-thread-streams", "12", "--s3-upload-concurrency", "12");
 
@@ -27,7 +29,7 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone) impl
             LineObjects objects = LineObjects.of(kind, options.size);
             bed.withFolder("line", folder -> {
                 try (LongLine line = new LongLine()) {
-                    Rows rows = new Rows(line, objects, new LineMeter(line, options.shape(), objects, report),
+                    Rows rows = new Rows(line, objects, new LineMeter(line, options.shape(), objects, report, profiler),
                             folder.toAbsolutePath());
                     if (kind.isB2()) {
                         rows.withB2();

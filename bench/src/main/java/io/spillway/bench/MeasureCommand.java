@@ -223,7 +223,7 @@ final class MeasureCommand implements Callable<Integer> {
             case TIER -> new MoveOut(bed, moved.orElse(100_000L));
             case USERS -> new BesideUsers(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
             case CLOUD -> new CloudUploads(bed, moved.orElse(16L));
-            case LINE -> new LineTransfers(line.smallProfile ? bed.small() : bed, line, minio, rclone);
+            case LINE -> new LineTransfers(line.smallProfile ? bed.small() : bed, line, minio, rclone, tree.profiler);
             case TREE -> new TreeTransfers(line.smallProfile ? bed.small() : bed, tree, line, minio);
             case PROTECT -> new Protection(bed, line.shape(), minio, protectRows, protectObjects,
                     Duration.ofSeconds(protectSeconds));

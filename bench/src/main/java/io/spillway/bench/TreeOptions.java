@@ -33,7 +33,7 @@ final class TreeOptions {
     Path restic = Path.of("");
     @Option(names = "--system-calls", description = "for the part TREE: counts them with perf, which needs root")
     boolean systemCalls;
-    @Option(names = "--profiler", description = "for the part TREE: a program that runs around each row, with the arguments start or stop, the node's process id and the row")
+    @Option(names = "--profiler", description = "for the parts TREE and LINE: a program that runs around each row, with the arguments start or stop, the node's process id and the row")
     Optional<Path> profiler = Optional.empty();
 
     boolean isValid() {
