@@ -55,7 +55,7 @@ public class ExpiredController {
     ExpiredController(TieringEngine engine, Recalls recalls, PolicyRegistry policies, PolicyScheduler runs,
             TierStatistics census, ObjectHistory history, Clock clock) {
         this.engine = engine;
-        this.expiry = engine.expiry();
+        this.expiry = engine.directory().expiry();
         this.recalls = recalls;
         this.policies = policies;
         this.runs = runs;
@@ -182,7 +182,7 @@ public class ExpiredController {
         Instant now = clock.instant();
         Duration time = allowed.time() == null ? pastNextRuns(container, now) : Parameter.duration(allowed.time());
         List<Held> let = expiry.allow(container, time);
-        engine.lookAtBrakes();
+        engine.brakes().look();
         return new ExpiredAnswer.LetGo(held(let), now.plus(time));
     }
 

@@ -354,7 +354,8 @@ public class PolicyController {
         Scope scope = policy.applies();
         try {
             return Stream
-                    .concat(Stream.concat(policies.goingNowhere(policy).stream(), engine.unpriced(policy).stream()),
+                    .concat(Stream.concat(policies.goingNowhere(policy).stream(),
+                            engine.spending().unpriced(policy).stream()),
                             engine.unmatched(scope).stream()
                                     .map(glob -> "account " + scope.account() + " has no bucket " + glob
                                             + " yet; look whether both names are right, or create it later"))

@@ -49,7 +49,7 @@ class RollbackController {
         this.jobs = jobs;
         this.report = report;
         this.history = engine.protector().history();
-        this.remote = engine.remoteObjects();
+        this.remote = engine.directory().objects();
         this.policies = policies;
     }
 

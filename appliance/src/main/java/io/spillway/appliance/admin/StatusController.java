@@ -146,7 +146,7 @@ public class StatusController {
                 moved.givenUp(),
                 there.moving(), there.releasing(), alarmed
                         ? "alarm"
-                        : engine.silentSince(name).map(StatusController::silent)
+                        : engine.watch().silentSince(name).map(StatusController::silent)
                                 .or(() -> target.emptied().map(_ -> "being emptied"))
                                 .orElse(target.readOnly() ? "read only" : "in service"),
                 target.owner(),

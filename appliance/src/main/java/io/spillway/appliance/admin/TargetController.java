@@ -189,7 +189,7 @@ public class TargetController {
     @Get("/retention-gaps")
     @Needs(Role.VIEWER)
     List<RetentionGapAnswer> retentionGaps() throws ObjectStoreException {
-        return engine.retentionGaps().standing().stream()
+        return engine.retention().gaps().standing().stream()
                 .filter(gap -> RequestNamespace.contains(gap.target()))
                 .map(gap -> new RetentionGapAnswer(gap.bucket(), gap.target(), gap.what(), gap.remedy())).toList();
     }
@@ -222,7 +222,7 @@ public class TargetController {
                 .map(Alarm::message).findFirst();
         return new TargetAnswer(target.record().name(), target.record().kind(), target.where(), target.shownClass(),
                 target.record().fingerprint(), target.record().ownerEpoch(), target.owner(),
-                alarm.or(() -> engine.silentSince(target.record().name()).map(StatusController::silent))
+                alarm.or(() -> engine.watch().silentSince(target.record().name()).map(StatusController::silent))
                         .or(target::emptied).orElse(target.readOnly() ? "read only" : "in service"),
                 target.layout(),
                 target.packs().bytes(), target.packs().objects(),

@@ -59,7 +59,7 @@ final class BackReferences {
     }
 
     private ReadableTarget monitored(String name, ReadableTarget target) {
-        return new ReadableTarget(target.identity(), engine.get().watched(name, target.reader()), target.keys(),
+        return new ReadableTarget(target.identity(), engine.get().watch().watched(name, target.reader()), target.keys(),
                 Optional.of(engine.get().restores()));
     }
 }

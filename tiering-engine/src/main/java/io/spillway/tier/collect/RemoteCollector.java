@@ -72,7 +72,9 @@ public final class RemoteCollector {
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     private final CollectSettings settings;
-    private final Tools tools;
+    private final InstantSource time;
+    private final Failpoints failpoints;
+    private final AlarmBook alarms;
     private final Predicate<String> silent;
     /** By target: as many as there are, and one for the others. */
     private final Map<String, Thread> running = new ConcurrentHashMap<>();
@@ -89,9 +91,6 @@ public final class RemoteCollector {
      */
     private record Pass(Instant now, Predicate<String> mine, Map<CloudStore, RemoteRemoval> removals) {}
 
-    /** Injected so that tests own them. */
-    public record Tools(InstantSource time, Failpoints failpoints, AlarmBook alarms) {}
-
     /** What became of the notes that were looked at. */
     public record Count(int settled, int deferred) {
         Count plus(Count other) {
@@ -102,7 +101,8 @@ public final class RemoteCollector {
     /** @param silent whether a target is known not to answer */
     public RemoteCollector(Garbage garbage, BackupMaker backups, PackRewrites rewrites, HistoryLocks locks,
             Targets targets,
-            TargetCircuitBreaker breaker, Predicate<String> silent, CollectSettings settings, Tools tools) {
+            TargetCircuitBreaker breaker, Predicate<String> silent, CollectSettings settings, InstantSource time,
+            Failpoints failpoints, AlarmBook alarms) {
         this.silent = silent;
         this.garbage = garbage;
         this.backups = backups;
@@ -111,7 +111,9 @@ public final class RemoteCollector {
         this.targets = targets;
         this.breaker = breaker;
         this.settings = settings;
-        this.tools = tools;
+        this.time = time;
+        this.failpoints = failpoints;
+        this.alarms = alarms;
     }
 
     /** Begins to work off what is due now, but for targets where that is still under way. */
@@ -384,9 +386,9 @@ public final class RemoteCollector {
             case RemoteAttempt attempt -> later(attempt, finding, now);
         };
         if (later.isPresent()) {
-            tools.failpoints().before(Step.DEFER);
+            failpoints.before(Step.DEFER);
             garbage.defer(container, later.get());
-            tools.failpoints().after(Step.DEFER);
+            failpoints.after(Step.DEFER);
             return new Count(0, 1);
         }
         settle(container, note);
@@ -394,9 +396,9 @@ public final class RemoteCollector {
     }
 
     private void settle(ContainerRef container, GarbageNote note) throws ObjectStoreException {
-        tools.failpoints().before(Step.SETTLE);
+        failpoints.before(Step.SETTLE);
         garbage.settle(container, List.of(note.id()));
-        tools.failpoints().after(Step.SETTLE);
+        failpoints.after(Step.SETTLE);
         if (note instanceof DeadBytes dead) {
             rewrites.emptied(dead.remote());
         } else if (note instanceof RemoteBytes bytes) {
@@ -441,7 +443,7 @@ public final class RemoteCollector {
 
     private RemoteRemoval removal(Target target, Pass pass) {
         return pass.removals.computeIfAbsent(target.store(),
-                _ -> new RemoteRemoval(target, tools.failpoints(), now().minus(settings.longestUpload())));
+                _ -> new RemoteRemoval(target, failpoints, now().minus(settings.longestUpload())));
     }
 
     /** What the target said when the bytes of a note were to be removed. */
@@ -478,14 +480,14 @@ public final class RemoteCollector {
             target.get().ownership().prove();
             boolean found = removing.remove(target.get());
             breaker.answered(target.get());
-            tools.alarms().clear(alarm(name));
+            alarms.clear(alarm(name));
             return found ? new Finding.Removed() : new Finding.Absent();
         } catch (CloudException.Unavailable | CloudException.OutcomeUnknown e) {
             breaker.failed(target.get(), e);
             return new Finding.Failed(String.valueOf(e.getMessage()));
         } catch (CloudException e) {
             // A lock or a missing permission to remove concerns this note; moves to the target go on.
-            tools.alarms().raise(alarm(name), "cannot be removed, and are paid for until they can: " + e.getMessage());
+            alarms.raise(alarm(name), "cannot be removed, and are paid for until they can: " + e.getMessage());
             return new Finding.Failed(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             return new Finding.Failed(String.valueOf(e.getMessage()));
@@ -544,6 +546,6 @@ public final class RemoteCollector {
     }
 
     private Instant now() {
-        return tools.time().instant().truncatedTo(ChronoUnit.MILLIS);
+        return time.instant().truncatedTo(ChronoUnit.MILLIS);
     }
 }

@@ -19,8 +19,17 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.alarm.Alarm;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.archive.ArchiveRestores;
+import io.spillway.tier.backup.BackupMaker;
+import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.journal.PlanNotices;
+import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.run.GovernedContainers;
+import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.schedule.TransitionScheduler;
+import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.target.TargetWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +46,15 @@ final class GroupEngines {
     private static final Duration OVERRUN = Duration.ofSeconds(10);
 
     private final TieringPorts ports;
-    private final EngineParts parts;
+    private final AlarmBook alarms;
+    private final TargetCircuitBreaker breaker;
+    private final IntentJournal journal;
+    private final BackupMaker backups;
+    private final PressureRelief relief;
+    private final TargetWatch watch;
+    private final ArchiveRestores restores;
+    private final RecallJobs jobs;
+    private final PlanNotices notices;
     private final TransitionScheduler transitions;
     private final Runnable wake;
     private final Peers peers;
@@ -63,9 +80,19 @@ final class GroupEngines {
         List<Alarm> alarms();
     }
 
-    GroupEngines(TieringPorts ports, EngineParts parts, TransitionScheduler transitions, Runnable wake) {
+    GroupEngines(TieringPorts ports, AlarmBook alarms, TargetCircuitBreaker breaker, IntentJournal journal,
+            BackupMaker backups, PressureRelief relief, TargetWatch watch, ArchiveRestores restores, RecallJobs jobs,
+            PlanNotices notices, TransitionScheduler transitions, Runnable wake) {
         this.ports = ports;
-        this.parts = parts;
+        this.alarms = alarms;
+        this.breaker = breaker;
+        this.journal = journal;
+        this.backups = backups;
+        this.relief = relief;
+        this.watch = watch;
+        this.restores = restores;
+        this.jobs = jobs;
+        this.notices = notices;
         this.transitions = transitions;
         this.wake = wake;
         this.peers = ports.node().turn().peers();
@@ -81,18 +108,18 @@ final class GroupEngines {
     void coordinate() {
         Set<Integer> now = peers.led().keySet();
         if (!now.containsAll(led)) {
-            parts.alarms().standing().stream().filter(alarm -> isAmong(alarm, BUCKET_ALARMS)).map(Alarm::subject)
-                    .forEach(parts.alarms()::clear);
+            alarms.standing().stream().filter(alarm -> isAmong(alarm, BUCKET_ALARMS)).map(Alarm::subject)
+                    .forEach(alarms::clear);
         }
         if (!led.containsAll(now)) {
-            parts.watch().ask();
+            watch.ask();
             wake.run();
         }
         led = now;
         if (!peers.leadsAll()) {
-            parts.jobs().holdPaused();
+            jobs.holdPaused();
         }
-        Map<ContainerRef, Boolean> plans = parts.notices().drain();
+        Map<ContainerRef, Boolean> plans = notices.drain();
         for (List<ContainerRef> buckets : plans.keySet().stream().collect(Collectors.groupingBy(peers::groupOf))
                 .values()) {
             boolean urgent = buckets.stream().anyMatch(bucket -> plans.getOrDefault(bucket, false));
@@ -162,7 +189,7 @@ final class GroupEngines {
     /** On the root's leader, with the other leaders' alarms: one for each subject. */
     List<Alarm> alarms() {
         Map<String, Alarm> all = new LinkedHashMap<>();
-        parts.alarms().standing().forEach(alarm -> all.put(alarm.subject(), alarm));
+        alarms.standing().forEach(alarm -> all.put(alarm.subject(), alarm));
         if (ports.node().turn().isOurs()) {
             others.atOthers(EngineCalls::alarms)
                     .forEach(node -> node.forEach(alarm -> all.putIfAbsent(alarm.subject(), alarm)));
@@ -180,11 +207,11 @@ final class GroupEngines {
             switch (signal) {
                 case WAKE -> {
                 }
-                case EXPEDITE -> parts.backups().expedite();
-                case RESTORED -> parts.restores().doneElsewhere();
+                case EXPEDITE -> backups.expedite();
+                case RESTORED -> restores.doneElsewhere();
                 case TARGETS_CHANGED -> {
-                    parts.breaker().used().forEach(parts.breaker()::retry);
-                    parts.watch().ask();
+                    breaker.used().forEach(breaker::retry);
+                    watch.ask();
                 }
             }
             wake.run();
@@ -193,7 +220,7 @@ final class GroupEngines {
 
         @Override
         public boolean planned(List<ContainerRef> buckets, boolean urgent) {
-            buckets.forEach(parts.journal()::countPlan);
+            buckets.forEach(journal::countPlan);
             return urgent && signal(Signal.WAKE);
         }
 
@@ -212,16 +239,16 @@ final class GroupEngines {
 
         @Override
         public long undeleted() {
-            return parts.relief().undeleted();
+            return relief.undeleted();
         }
 
         @Override
         public List<Alarm> alarms() {
-            parts.alarms().versions().stream().filter(version -> peers.isElsewhere(version.container()))
-                    .forEach(parts.alarms()::clear);
+            alarms.versions().stream().filter(version -> peers.isElsewhere(version.container()))
+                    .forEach(alarms::clear);
             return peers.led().isEmpty()
                     ? List.of()
-                    : parts.alarms().standing().stream()
+                    : alarms.standing().stream()
                             .filter(alarm -> isAmong(alarm, BUCKET_ALARMS) || isAmong(alarm, NODE_ALARMS)).toList();
         }
     }

@@ -14,13 +14,17 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
+import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.run.Expirer;
+import io.spillway.tier.run.ExpiryBrakeAlarms;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.PolicyRun;
 import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.RunningCopies;
+import io.spillway.tier.run.Spending;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +36,11 @@ final class GroupRuns {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRuns.class);
 
     private final TieringPorts ports;
-    private final EngineParts parts;
+    private final AlarmBook alarms;
+    private final IntentJournal journal;
+    private final PressureRelief relief;
+    private final Spending spending;
+    private final ExpiryBrakeAlarms brakes;
     private final Peers peers;
     private final RunningCopies copies;
     private final LongSupplier releasedElsewhere;
@@ -56,12 +64,17 @@ final class GroupRuns {
         }
     }
 
-    GroupRuns(TieringPorts ports, EngineParts parts, LongSupplier releasedElsewhere, Runnable wake,
+    GroupRuns(TieringPorts ports, AlarmBook alarms, IntentJournal journal, PressureRelief relief, Spending spending,
+            ExpiryBrakeAlarms brakes, LongSupplier releasedElsewhere, Runnable wake,
             BooleanSupplier closed) {
         this.ports = ports;
-        this.parts = parts;
+        this.alarms = alarms;
+        this.journal = journal;
+        this.relief = relief;
+        this.spending = spending;
+        this.brakes = brakes;
         this.releasedElsewhere = releasedElsewhere;
-        this.copies = new RunningCopies(parts.journal(),
+        this.copies = new RunningCopies(journal,
                 bucket -> ports.policies().governing(bucket.account().value(), bucket.name().value())
                         .flatMap(version -> version.policy().protect().target()).isPresent());
         this.wake = wake;
@@ -72,7 +85,7 @@ final class GroupRuns {
 
     RunReport run(RunRequest request, RunCourse course) throws ObjectStoreException {
         if (peers.leadsAll() || needsRoot(request)) {
-            return runHere(request, course, parts.brakes()::look);
+            return runHere(request, course, brakes::look);
         }
         if (course.only().isPresent()) {
             return scan(request, course.only().get(), course.before(), course);
@@ -107,14 +120,14 @@ final class GroupRuns {
                             request.policy().number(), request.instant(), request.reach(), bucket, before,
                             peers.rootTerm())));
             if (report.isPresent()) {
-                parts.brakes().look(bucket);
+                brakes.look(bucket);
                 return report.get();
             }
         } catch (IOException e) {
             LOG.info("The leader of bucket {} has not scanned it, so this node does: {}", bucket.name(),
                     e.getMessage());
         }
-        return runHere(request, new OneBucket(Optional.of(bucket), before, course::goesOn), parts.brakes()::look);
+        return runHere(request, new OneBucket(Optional.of(bucket), before, course::goesOn), brakes::look);
     }
 
     private RunReport serve(Scan scan) throws IOException, ObjectStoreException {
@@ -137,16 +150,16 @@ final class GroupRuns {
 
     private RunReport runHere(RunRequest request, RunCourse course, Consumer<ContainerEntry> braked)
             throws ObjectStoreException {
-        PressureRelief.Pressed pressed = parts.relief().apply(request, releasedElsewhere);
-        RunReport report = new PolicyRun(ports.directory().candidates(), parts.journal(), ports.targets(),
+        PressureRelief.Pressed pressed = relief.apply(request, releasedElsewhere);
+        RunReport report = new PolicyRun(ports.directory().candidates(), journal, ports.targets(),
                 pressed.request(),
-                parts.spending().allowance(request.policy().policy()),
+                spending.allowance(request.policy().policy()),
                 new Expirer(ports.directory().expiry(), ports.copies(),
                         ports.policies()::newest, ports.directory().time(), braked, request.policy()),
                 course, copies).run();
         String goal = PressureRelief.goalOf(request.policy().policy().name());
-        pressed.shortfall(report).ifPresentOrElse(why -> parts.alarms().raise(goal, why),
-                () -> parts.alarms().clear(goal));
+        pressed.shortfall(report).ifPresentOrElse(why -> alarms.raise(goal, why),
+                () -> alarms.clear(goal));
         wake.run();
         return report;
     }

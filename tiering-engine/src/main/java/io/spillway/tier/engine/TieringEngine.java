@@ -2,11 +2,12 @@ package io.spillway.tier.engine;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
@@ -16,52 +17,81 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.spillway.cloud.api.CloudException;
-import io.spillway.cloud.api.CloudReader;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
-import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent.Cause;
-import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.SiteCopies;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
-import io.spillway.policy.Budget;
 import io.spillway.policy.Policy;
 import io.spillway.policy.scope.Glob;
 import io.spillway.policy.scope.Scope;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
+import io.spillway.tier.audit.AuditPorts;
 import io.spillway.tier.audit.Auditor;
+import io.spillway.tier.backup.BackupCheck;
+import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.backup.BackupReport;
 import io.spillway.tier.backup.BackupsAfterMoves;
 import io.spillway.tier.backup.FullBackup;
+import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.collect.PackMerges;
+import io.spillway.tier.collect.PackRewrites;
 import io.spillway.tier.collect.RemoteCollector;
+import io.spillway.tier.evacuate.Evacuator;
+import io.spillway.tier.evacuate.PairedCopies;
+import io.spillway.tier.evacuate.RestoresAhead;
 import io.spillway.tier.evidence.Claims;
+import io.spillway.tier.evidence.PackEvidence;
 import io.spillway.tier.evidence.Readability;
+import io.spillway.tier.evidence.Segments;
+import io.spillway.tier.journal.IntentJournal;
+import io.spillway.tier.journal.PlanNotices;
+import io.spillway.tier.move.Admission;
+import io.spillway.tier.move.Attempts;
+import io.spillway.tier.move.Committer;
+import io.spillway.tier.move.MovePipeline;
+import io.spillway.tier.move.RecallWriter;
+import io.spillway.tier.move.SourceReader;
+import io.spillway.tier.move.Uploader;
+import io.spillway.tier.move.VersionStore;
 import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.proof.FormerCopies;
 import io.spillway.tier.protect.ProtectionPorts;
 import io.spillway.tier.protect.Protector;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests;
+import io.spillway.tier.recall.RecallWalk;
+import io.spillway.tier.recall.RequestedRecalls;
+import io.spillway.tier.release.Releaser;
 import io.spillway.tier.retention.HistoryLocks;
-import io.spillway.tier.retention.RetentionGaps;
 import io.spillway.tier.retention.RetentionKeeper;
+import io.spillway.tier.run.ExpiryBrakeAlarms;
+import io.spillway.tier.run.GovernedContainers;
+import io.spillway.tier.run.InlineHolds;
 import io.spillway.tier.run.IntentCounts;
+import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.run.PressureRelief;
+import io.spillway.tier.run.ProtectedBuckets;
 import io.spillway.tier.run.RequestedMoves;
 import io.spillway.tier.run.RunCourse;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.Spending;
+import io.spillway.tier.schedule.PendingRestores;
 import io.spillway.tier.schedule.ReleaseWorkers;
 import io.spillway.tier.schedule.TransitionScheduler;
+import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.target.TargetWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,13 +102,34 @@ import org.slf4j.LoggerFactory;
 public final class TieringEngine implements AutoCloseable {
     /** Under the ten seconds that service managers usually give. */
     private static final Duration CLOSING = Duration.ofSeconds(4);
-    private static final int CONTAINERS = 100;
     private static final Logger LOG = LoggerFactory.getLogger(TieringEngine.class);
 
     private final TieringPorts ports;
     private final EngineSettings settings;
     private final TieringTools tools;
-    private final EngineParts parts;
+    private final AlarmBook alarms;
+    private final TargetCircuitBreaker breaker;
+    private final IntentJournal journal;
+    private final BackupMaker backups;
+    private final RemoteCollector collector;
+    private final PressureRelief relief;
+    private final Spending spending;
+    private final ExpiryBrakeAlarms brakes;
+    private final TargetWatch watch;
+    private final Evacuator evacuator;
+    private final RestoresAhead ahead;
+    private final PairedCopies copies;
+    private final ArchiveRestores restores;
+    private final Auditor auditor;
+    private final RecallRequests requests;
+    private final RecallJobs jobs;
+    private final ClientsFirst clients;
+    private final RetentionKeeper retention;
+    private final HistoryLocks locks;
+    private final PackMerges merges;
+    private final Readability readability;
+    private final BackupCheck backupCheck;
+    private final Claims claims;
     private final TransitionScheduler transitions;
     private final GroupEngines engines;
     private final GroupRuns runs;
@@ -92,23 +143,117 @@ public final class TieringEngine implements AutoCloseable {
         this.ports = ports;
         this.settings = settings;
         this.tools = tools;
-        this.parts = EngineParts.of(ports, settings, tools, wake::release);
-        this.transitions = new TransitionScheduler(ports.led().transitions(), ports.directory().time(),
-                ports.node().turn(), parts.journal(), parts.moves(), parts.jobs(),
-                new ReleaseWorkers(ports.targets(), parts.releaser(), parts.relief(), parts.backups(), parts.breaker(),
+        Clock clock = tools.clock();
+        var failpoints = tools.failpoints();
+        var directory = ports.directory();
+        var node = ports.node();
+        Peers peers = node.turn().peers();
+        alarms = new AlarmBook(clock);
+        breaker = new TargetCircuitBreaker(clock, alarms, node.turn()::place);
+        clients = ClientsFirst.whileThereIsRoom(ports.store().inUse(), settings.besideClients(),
+                settings.adaptive(),
+                ports.store().pool().use(), System::nanoTime);
+        var notices = new PlanNotices(peers);
+        journal = new IntentJournal(directory.transitions(), failpoints, tools.random(), clock, clients, notices);
+        Path scratch = node.scratch().resolve("moves");
+
+        var versions = new VersionStore(node.cluster(), directory.candidates(), directory.metachunks(),
+                ports.store().objects(), ports.store().chunks());
+        var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), peers,
+                ports.store().pool(), clock);
+        restores = new ArchiveRestores(ports.targets(), alarms, clock, directory.texts());
+        var reader = new SourceReader(versions, ports.targets(), breaker, restores, clients);
+        var moves = new MovePipeline(new Admission(ports.targets(), breaker, settings.move().packs(), scratch), reader,
+                new Uploader(new Attempts(node.cluster(), node.turn(), clock, tools.random()), journal, clients,
+                        settings.move(), failpoints, directory.time()),
+                new Committer(journal, gate, settings.move(), directory.time()),
+                new RecallWriter(reader, journal, directory.levels(), node.turn()::epoch, alarms, failpoints), alarms,
+                scratch);
+
+        var former = new FormerCopies(directory.objects(), ports.targets(), clock);
+        watch = new TargetWatch(ports.targets(), breaker, alarms,
+                new TargetWatch.Directory(directory.candidates(), directory.transitions(), directory.metachunks()),
+                clock, System::nanoTime);
+        readability = new Readability(directory.candidates(), directory.history(), directory.queue(),
+                ports.store().chunks(), new PackEvidence(directory.objects(), ports.targets(), watch, clock),
+                new Segments(directory.candidates(), ports.store().largeObjects()), ports.store().objects(), alarms,
+                ports.store().destroyedKeys());
+        requests = new RecallRequests(directory.candidates(), directory.transitions(), journal,
+                readability, former, versions, restores);
+        jobs = new RecallJobs(
+                new RecallWalk(directory.candidates(), directory.transitions(), ports.policies(), readability),
+                new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, wake::release),
+                moves.admission()::limits, name -> breaker.outage(ports.targets(), name), directory.levels(),
+                new JobRunner.Host(directory.texts(), node.turn()::isOurs, clock), tools.random());
+
+        backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
+                new InlineHolds(ports.policies(), ports.targets(), directory.levels(), peers, clock)::of,
+                new BackupMaker.Place(node.cluster(), node.turn(), node.scratch(), ports.targets(), peers,
+                        StoredBackups.retention(settings.audit().eraseWithin())),
+                new BackupMaker.Tools(alarms, directory.time(), failpoints));
+        retention = new RetentionKeeper(
+                new RetentionKeeper.Directory(directory.candidates(), directory.objects(), directory.backups(),
+                        directory.levels(), peers),
+                ports.targets(), backups, breaker, alarms, clock);
+        var protectedBuckets = new ProtectedBuckets(ports.policies(), directory.candidates(), ports.targets(), peers);
+        locks = new HistoryLocks(protectedBuckets, directory.objects(), directory.backups(), backups, breaker,
+                alarms, clock);
+        var releaser = new Releaser(journal, ports.targets(), breaker,
+                gate, backups, ports.store().chunks(), former, retention,
+                alarms, clock, failpoints);
+
+        relief = new PressureRelief(directory.candidates(), directory.transitions(), ports.store().pool(),
+                directory.texts(), directory.time());
+        spending = new Spending(directory.texts(), ports.policies(), clock);
+        backupCheck = new BackupCheck(backups, directory.backups(), ports.targets(), breaker, alarms,
+                directory.texts(), node.cluster(), clock);
+        collector = new RemoteCollector(ports.led().garbage(), backups,
+                new PackRewrites(moves, moves.committer()::compactionDue, restores, ports.policies()::price,
+                        settings.collect().grace(), alarms),
+                locks,
+                ports.targets(), breaker,
+                target -> watch.silentSince(target).isPresent(), settings.collect(),
+                directory.time(), failpoints, alarms);
+
+        var rows = new Evacuator.Directory(directory.candidates(), directory.objects(), directory.transitions(),
+                directory.time());
+        var ledRows = new Evacuator.Directory(ports.led().candidates(), directory.objects(), directory.transitions(),
+                directory.time());
+        evacuator = new Evacuator(ledRows, journal, ports.store().chunks(), ports.targets(), breaker);
+        copies = new PairedCopies(ledRows, directory.garbage(), ports.targets(),
+                moves, backups);
+        ahead = new RestoresAhead(rows, directory.metachunks(), ports.targets(), restores);
+
+        auditor = new Auditor(new AuditPorts(directory.objects(), directory.candidates(), directory.transitions(),
+                directory.garbage(), directory.metachunks(), ports.store().objects(), ports.store().chunks(), journal,
+                ports.targets(), breaker, alarms, restores, watch,
+                node.cluster(),
+                node.scratch(), directory.texts(), node.turn()::isOurs, directory.time(), tools.random(),
+                directory.queue(), backupCheck),
+                settings.audit(),
+                settings.move().longestUpload());
+        brakes = new ExpiryBrakeAlarms(directory.expiry(), directory.candidates(), ports.policies(), alarms);
+        merges = new PackMerges(protectedBuckets, directory.objects(), moves, backups, breaker, clock);
+        claims = new Claims(readability, directory.backups(), backupCheck, breaker);
+
+        transitions = new TransitionScheduler(ports.led().transitions(), ports.directory().time(),
+                ports.node().turn(), journal, moves, jobs,
+                new ReleaseWorkers(ports.targets(), releaser, relief, backups, breaker,
                         wake::release),
-                parts.resting(), parts.gate(), parts.evacuator(), parts.clients(), parts.breaker(),
+                new PendingRestores(restores, restores::hasArchiveClass, clock), gate, evacuator, clients, breaker,
                 settings.parallelMoves(), tools.movers(), wake::release);
-        this.engines = new GroupEngines(ports, parts, transitions, wake::release);
-        var rows = ports.directory();
-        this.protector = new Protector(new ProtectionPorts(rows.history(), rows.queue(), rows.candidates(),
-                ports.led().candidates(), rows.transitions(), rows.backups(), rows.texts(), rows.levels(),
+        engines = new GroupEngines(ports, alarms, breaker, journal, backups, relief, watch, restores, jobs, notices,
+                transitions, wake::release);
+        protector = new Protector(new ProtectionPorts(directory.history(), directory.queue(), directory.candidates(),
+                ports.led().candidates(), directory.transitions(), directory.backups(), directory.texts(),
+                directory.levels(),
                 ports.store().chunks(), ports.store().pool(), ports.targets(), ports.policies(), ports.node().turn(),
-                parts.journal(),
-                parts.backups(), parts.locks(), parts.breaker(), parts.alarms(), tools.clock(), wake::release,
-                parts.readability()),
+                journal,
+                backups, locks, breaker, alarms, tools.clock(), wake::release,
+                readability),
                 transitions::start);
-        this.runs = new GroupRuns(ports, parts, engines::releasedElsewhere, wake::release, () -> closed);
+        runs = new GroupRuns(ports, alarms, journal, relief, spending, brakes, engines::releasedElsewhere,
+                wake::release, () -> closed);
     }
 
     /** Begins to work in the background, recovery first. */
@@ -117,11 +262,11 @@ public final class TieringEngine implements AutoCloseable {
         tasks = List.of(whenWoken("tiering", this::round, this::restUntilWoken),
                 whenWoken("tiering-watch", () -> {
                     if (isOurTurn()) {
-                        parts.brakes().look();
-                        parts.auditor().tellFindings();
+                        brakes.look();
+                        auditor.tellFindings();
                     }
-                    parts.watch().look();
-                }, () -> parts.watch().rest(transitions::standStill)),
+                    watch.look();
+                }, () -> watch.rest(transitions::standStill)),
 
                 PeriodicTask.diskBound("tiering-garbage", interval, onLeader(this::beginToCollect)),
                 PeriodicTask.of("tiering-restores", interval, onLeader(this::checkRestores).onlyIf(this::isOurTurn)),
@@ -130,14 +275,14 @@ public final class TieringEngine implements AutoCloseable {
                 PeriodicTask.of("backup-checks", Duration.ofSeconds(5), this::startBackupChecks),
                 PeriodicTask.of("protection-jobs", interval,
                         onLeader(protector.copies()::look).onlyIf(this::isOurTurn)),
-                PeriodicTask.of("tiering-copies", interval, onLeader(parts.copies()::lookAgain)),
+                PeriodicTask.of("tiering-copies", interval, onLeader(copies::lookAgain)),
                 PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.EVERY, this::backUpMovedChunks),
-                PeriodicTask.diskBound("tiering-merges", PackMerges.EVERY, onLeader(parts.merges()::look)),
-                PeriodicTask.of("tiering-locks", interval, onLeader(parts.locks()::look)),
-                PeriodicTask.of("tiering-retention", interval, onLeader(parts.retention()::look)));
+                PeriodicTask.diskBound("tiering-merges", PackMerges.EVERY, onLeader(merges::look)),
+                PeriodicTask.of("tiering-locks", interval, onLeader(locks::look)),
+                PeriodicTask.of("tiering-retention", interval, onLeader(retention::look)));
         tasks.forEach(PeriodicTask::startNow);
-        parts.jobs().start();
-        parts.auditor().jobs().start();
+        jobs.start();
+        auditor.jobs().start();
         protector.copies().start();
     }
 
@@ -170,7 +315,7 @@ public final class TieringEngine implements AutoCloseable {
     /** Queues the move of one version to a target. The next round takes it up, so that small objects share packs. */
     public void move(ContainerEntry container, ObjectKey key, VersionId version, String target)
             throws ObjectStoreException {
-        new RequestedMoves(ports.directory().candidates(), parts.journal(),
+        new RequestedMoves(ports.directory().candidates(), journal,
                 ports.targets(), ports.policies())
                 .plan(container, key, version, target, tools.clock().instant());
     }
@@ -192,7 +337,7 @@ public final class TieringEngine implements AutoCloseable {
     /** The same, with the speed of the restore that an object of an archive class needs. */
     public RecallRequests.Answer recall(ContainerRef container, ObjectKey key, String requestId, Speed speed)
             throws ObjectStoreException {
-        var answer = parts.requests().recall(container, key,
+        var answer = requests.recall(container, key,
                 new Cause.ByRequest(requestId, tools.clock().instant()), speed);
         wake.release();
         return answer;
@@ -208,29 +353,29 @@ public final class TieringEngine implements AutoCloseable {
         String subject = "backups in target " + targetName;
         try {
             Optional<BackupReport> report = ports.targets().find(targetName)
-                    .map(target -> new FullBackup(ports.directory().backups(), parts.backups(), target, soFar).run());
+                    .map(target -> new FullBackup(ports.directory().backups(), backups, target, soFar).run());
             Optional<String> problem = report.isEmpty()
                     ? Optional.of("the target cannot be opened now")
                     : report.get().problem();
-            problem.ifPresentOrElse(why -> parts.alarms().raise(subject, "are not up to date: " + why),
-                    () -> parts.alarms().clear(subject));
+            problem.ifPresentOrElse(why -> alarms.raise(subject, "are not up to date: " + why),
+                    () -> alarms.clear(subject));
             return report;
         } catch (CancellationException stopped) {
             throw stopped;
         } catch (RuntimeException e) {
-            parts.alarms().raise(subject, "are not up to date because of an internal error; the log has more: " + e);
+            alarms.raise(subject, "are not up to date because of an internal error; the log has more: " + e);
             throw e;
         }
     }
 
     /** Renews the backups that repair, balancing or a conversion on this node has outdated. */
     public void backUpMovedChunks() {
-        new BackupsAfterMoves(ports.directory().backups(), parts.backups(), ports.targets(), parts.breaker()).run();
+        new BackupsAfterMoves(ports.directory().backups(), backups, ports.targets(), breaker).run();
     }
 
     /** Backs up accounts and settings to a target, without the buckets. */
     public void backUpSettings(String target) throws ObjectStoreException, CloudException, IOException {
-        var _ = parts.backups().backUpNamespace(
+        var _ = backups.backUpNamespace(
                 ports.targets().find(target).orElseThrow(() -> new IOException("it cannot be opened now")));
     }
 
@@ -244,25 +389,20 @@ public final class TieringEngine implements AutoCloseable {
      * does by itself. Answers whether there were any.
      */
     public boolean evacuate() throws ObjectStoreException, InterruptedException {
-        boolean _ = parts.ahead().ask();
-        boolean moved = parts.copies().move();
-        return parts.evacuator().plan() || moved;
+        boolean _ = ahead.ask();
+        boolean moved = copies.move();
+        return evacuator.plan() || moved;
     }
 
     /** Lets the next pass release what waits for a large bucket's next backup. */
     public void expediteReleases() {
-        parts.backups().expedite();
+        backups.expedite();
         engines.signal(GroupEngines.Signal.EXPEDITE);
     }
 
     /** Whether a target is open, and is not being evacuated. */
     public boolean takesObjects(String target) {
         return ports.targets().find(target).isPresent() && ports.targets().evacuation(target).isEmpty();
-    }
-
-    /** Where compliance retention is not carried into a target. */
-    public RetentionGaps retentionGaps() {
-        return parts.retention().gaps();
     }
 
     /** Whether this node leads the root group. */
@@ -272,7 +412,7 @@ public final class TieringEngine implements AutoCloseable {
 
     /** How moves give way to clients; it is to be told of their requests. */
     public ClientsFirst clients() {
-        return parts.clients();
+        return clients;
     }
 
     /** Has the engine look for work at once. */
@@ -283,35 +423,34 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Has the remote garbage that is due now collected in the background. */
     void beginToCollect() throws ObjectStoreException {
-        parts.collector().begin();
+        collector.begin();
     }
 
-    RetentionKeeper retention() {
-        return parts.retention();
+    public RetentionKeeper retention() {
+        return retention;
     }
 
     HistoryLocks locks() {
-        return parts.locks();
+        return locks;
     }
 
     PackMerges merges() {
-        return parts.merges();
+        return merges;
     }
 
     /** Collects the remote garbage that is due now. */
     public RemoteCollector.Count collect() throws ObjectStoreException {
-        return parts.collector().run();
+        return collector.run();
     }
 
     /** The names in a policy's scope that no container has now; one may come later. */
     public List<Glob> unmatched(Scope scope) throws ObjectStoreException {
         List<Glob> left = new ArrayList<>(scope.containers());
-        List<ContainerEntry> page = ports.directory().candidates().containers(Optional.empty(), CONTAINERS);
-        while (!page.isEmpty() && !left.isEmpty()) {
-            page.stream().filter(container -> scope.concerns(container.account().value()))
-                    .forEach(container -> left.removeIf(glob -> glob.matches(container.name().value())));
-            page = ports.directory().candidates().containers(Optional.of(page.getLast().name()), CONTAINERS);
-        }
+        GovernedContainers.each(ports.directory().candidates(), bucket -> scope.concerns(bucket.account().value()),
+                Optional.empty(), bucket -> {
+                    left.removeIf(glob -> glob.matches(bucket.name().value()));
+                    return !left.isEmpty();
+                });
         return left;
     }
 
@@ -321,7 +460,7 @@ public final class TieringEngine implements AutoCloseable {
         Instant opens = policy.window().opens(now);
         return opens.isAfter(now)
                 ? Optional.of(new Spending.Waits("the policy moves bytes only " + policy.window(), Optional.of(opens)))
-                : parts.spending().waits(policy);
+                : spending.waits(policy);
     }
 
     /** The same of a target, which may have a budget of its own. */
@@ -329,15 +468,14 @@ public final class TieringEngine implements AutoCloseable {
         return ports.targets().rest(target).map(rest -> new Spending.Waits(rest.reason(), Optional.of(rest.until())));
     }
 
-    /** The policy as a run would get it at the pool's present level. Changes nothing. */
-    public Policy pressed(Policy.PolicyVersion version, Instant instant) throws ObjectStoreException {
-        return pressed(version, instant, _ -> {});
-    }
-
-    /** @param notes told the pool's level and a goal that is out of reach, if the policy has a capacity rule */
+    /**
+     * The policy as a run would get it at the pool's present level. Changes nothing.
+     *
+     * @param notes told the pool's level and a goal that is out of reach, if the policy has a capacity rule
+     */
     public Policy pressed(Policy.PolicyVersion version, Instant instant, Consumer<String> notes)
             throws ObjectStoreException {
-        var pressed = parts.relief()
+        var pressed = relief
                 .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING), engines::releasedElsewhere);
         if (version.policy().rules().stream().anyMatch(rule -> rule.pressure() != null)) {
             notes.accept(pressed.shortfall().map("it cannot reach its low mark: "::concat)
@@ -349,71 +487,53 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Whether a rule of the policy has space to free now. If none has, its alarm ends. */
     public boolean isUnderPressure(Policy policy) throws ObjectStoreException {
-        boolean on = parts.relief().isOn(policy);
+        boolean on = relief.isOn(policy);
         if (!on) {
-            parts.alarms().clear(PressureRelief.goalOf(policy.name()));
+            alarms.clear(PressureRelief.goalOf(policy.name()));
         }
         return on;
     }
 
-    /** See {@link Spending#spent}. */
-    public Map<Budget.Limit, Double> spent(Policy policy, Instant instant) {
-        return parts.spending().spent(policy, instant);
-    }
-
-    /** The targets that a budget of money shuts, each with the reason; see {@link Spending#unpriced}. */
-    public List<String> unpriced(Policy policy) {
-        return parts.spending().unpriced(policy);
+    public Spending spending() {
+        return spending;
     }
 
     /** For alarms about something that the engine itself does not see, such as a policy. */
     public AlarmBook alarmBook() {
-        return parts.alarms();
+        return alarms;
     }
 
-    /** Since when a target does not answer; empty if it does, or was not asked. */
-    public Optional<Instant> silentSince(String target) {
-        return parts.watch().silentSince(target);
+    public TargetWatch watch() {
+        return watch;
     }
 
     /** Looks at every target now; those that were paused are asked again. */
     public void lookAtTargets() throws ObjectStoreException {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
-        parts.breaker().used().forEach(parts.breaker()::retry);
-        parts.watch().look();
+        breaker.used().forEach(breaker::retry);
+        watch.look();
     }
 
     /** Has every target looked at soon, in the background. */
     public void lookAtTargetsSoon() {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
-        parts.watch().ask();
+        watch.ask();
     }
 
     /** Tries a target again at once, since a person has changed it, such as its keys. */
     public void retry(String target) {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
-        parts.breaker().used().stream().filter(used -> TargetRecords.members(used).contains(target))
-                .forEach(parts.breaker()::retry);
+        breaker.used().stream().filter(used -> TargetRecords.members(used).contains(target))
+                .forEach(breaker::retry);
         wake.release();
     }
 
-    /** Looks what the brake of the expiry holds, now that a person has changed it. */
-    public void lookAtBrakes() {
-        parts.brakes().look();
+    public ExpiryBrakeAlarms brakes() {
+        return brakes;
     }
 
-    /** A reader of a target for clients' reads: what it does not find there becomes an alarm. */
-    public CloudReader watched(String target, CloudReader reader) {
-        return parts.watch().watched(target, reader);
-    }
-
-    /** What rules have expired. */
-    public Expiry expiry() {
-        return ports.directory().expiry();
-    }
-
-    public RemoteObjects remoteObjects() {
-        return ports.directory().objects();
+    public TieringPorts.Directory directory() {
+        return ports.directory();
     }
 
     /** What another site has of the objects here. */
@@ -423,39 +543,39 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Recalls of many objects. */
     public RecallJobs recallJobs() {
-        return parts.jobs();
+        return jobs;
     }
 
     /** The restores of bytes in archive classes. */
     public ArchiveRestores restores() {
-        return parts.restores();
+        return restores;
     }
 
     /** Makes the checks of backups that are due, and waits for them. */
     public void checkBackups() throws InterruptedException {
         startBackupChecks();
-        parts.backupCheck().awaitRunning();
+        backupCheck.awaitRunning();
     }
 
     private void startBackupChecks() {
         if (isOurTurn()) {
-            parts.auditor().wakeDoubted();
-            parts.backupCheck().startDue(ports.policies().inForce().stream()
+            auditor.wakeDoubted();
+            backupCheck.startDue(ports.policies().inForce().stream()
                     .flatMap(version -> version.policy().protect().target().stream()).collect(Collectors.toSet()));
         }
     }
 
     public Readability readability() {
-        return parts.readability();
+        return readability;
     }
 
     /** Withdraws the claims on a target until its packs are listed again, which begins within seconds. */
     public void doubtPacks(String target) throws ObjectStoreException {
-        parts.backupCheck().doubtPacks(target);
+        backupCheck.doubtPacks(target);
     }
 
     public Claims claims() {
-        return parts.claims();
+        return claims;
     }
 
     public Protector protector() {
@@ -464,7 +584,7 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Audits the targets; what is asked of it is done in the background. */
     public Auditor auditor() {
-        return parts.auditor();
+        return auditor;
     }
 
     /** What an operator should look at, oldest first. */
@@ -484,10 +604,10 @@ public final class TieringEngine implements AutoCloseable {
             tasks.forEach(PeriodicTask::close);
             PeriodicTask.drain(tasks, CLOSING);
             protector.close();
-            parts.backupCheck().close();
-            parts.collector().end(CLOSING);
-            parts.jobs().close();
-            parts.auditor().jobs().close();
+            backupCheck.close();
+            collector.end(CLOSING);
+            jobs.close();
+            auditor.jobs().close();
             if (!transitions.awaitQuiet(CLOSING)) {
                 LOG.info("moves are still running; they resume after the next start");
             }
@@ -498,12 +618,12 @@ public final class TieringEngine implements AutoCloseable {
 
     void checkRestores() throws ObjectStoreException, InterruptedException {
         do {
-            if (parts.restores().look()) {
+            if (restores.look()) {
                 engines.signal(GroupEngines.Signal.RESTORED);
                 wake.release();
             }
-        } while (!closed && parts.ahead().ask());
-        parts.restores().expireCopies();
+        } while (!closed && ahead.ask());
+        restores.expireCopies();
     }
 
     /** Defines a task that waits between its runs by itself, because an event can end the wait. */
@@ -535,8 +655,8 @@ public final class TieringEngine implements AutoCloseable {
     private void begin() {
         Optional<Epoch> now = Optional.of(ports.node().turn().epoch());
         if (!epoch.getAndSet(now).equals(now)) {
-            parts.auditor().forget();
-            parts.watch().ask();
+            auditor.forget();
+            watch.ask();
         }
     }
 

@@ -3,6 +3,7 @@ package io.spillway.tier.journal;
 import java.util.HashMap;
 import java.util.Map;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.schedule.Peers;
 
@@ -11,6 +12,7 @@ public final class PlanNotices {
     private static final int MAX_PENDING = 10_000;
 
     private final Peers peers;
+    @GuardedBy("this")
     private Map<ContainerRef, Boolean> pending = new HashMap<>();
 
     public PlanNotices(Peers peers) {

@@ -1,6 +1,5 @@
 package io.spillway.tier.move;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -13,11 +12,10 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.line.BulkInput;
-import io.spillway.tier.encryption.DecryptingReader.ClearPack;
-import io.spillway.tier.pack.PackBytes;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackReader;
+import io.spillway.tier.target.RemotePack;
 import io.spillway.tier.target.Target;
 import org.jspecify.annotations.Nullable;
 
@@ -25,27 +23,8 @@ import org.jspecify.annotations.Nullable;
 record RemoteContent(Target target, ExactRef ref, List<PackEntry> entries) implements PackContent {
     /** Reads from a pack how it is laid out. */
     static PackLayout layout(Target target, ExactRef ref, long length) throws CloudException, IOException {
-        PackReader reader = PackReader.open(new Parts(target.reader().pack(ref.ref(), length)));
+        PackReader reader = PackReader.open(new RemotePack(target, ref, length));
         return PackLayout.of(reader.entries().stream().map(PackLayout.Entry::identity).toList());
-    }
-
-    /** What a pack says of itself is short. */
-    private record Parts(ClearPack pack) implements PackBytes {
-        @Override
-        public long length() {
-            return pack.length();
-        }
-
-        @Override
-        public InputStream open(long offset, long length) throws IOException {
-            ByteBuffer part = ByteBuffer.allocate(Math.toIntExact(length));
-            try (CloudContent content = pack.ranges().open(new ReadRange.Part(offset, length))) {
-                boolean _ = content.fill(part);
-            } catch (CloudException e) {
-                throw new IOException(e.getMessage(), e);
-            }
-            return new ByteArrayInputStream(part.array(), 0, part.position());
-        }
     }
 
     @Override

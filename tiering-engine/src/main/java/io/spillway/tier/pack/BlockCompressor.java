@@ -1,7 +1,6 @@
 package io.spillway.tier.pack;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
@@ -37,23 +36,6 @@ public final class BlockCompressor implements AutoCloseable {
     /** Whether so many bytes instead of those are worth it. */
     public static boolean pays(long length, long compressed) {
         return compressed < length - length / LEAST_SAVED;
-    }
-
-    /** The bytes that a whole metachunk is to take in a pack: its own, if others would hardly be fewer. */
-    public byte[] compress(byte[] metachunk) {
-        int length = metachunk.length;
-        if (length <= Pack.BLOCK_BYTES) {
-            ByteBuffer only = compress(metachunk, 0, length);
-            return only.remaining() == length ? metachunk : Arrays.copyOf(frame, only.remaining());
-        }
-        int blocks = PackFormat.blocks(length);
-        ByteBuffer stored = ByteBuffer.allocate(4 * blocks + length).position(4 * blocks);
-        for (int block = 0; block < blocks; block++) {
-            int from = block * Pack.BLOCK_BYTES;
-            ByteBuffer next = compress(metachunk, from, Math.min(Pack.BLOCK_BYTES, length - from));
-            stored.putInt(4 * block, next.remaining()).put(next);
-        }
-        return pays(length, stored.position()) ? Arrays.copyOf(stored.array(), stored.position()) : metachunk;
     }
 
     @Override

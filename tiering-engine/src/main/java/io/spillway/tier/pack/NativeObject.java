@@ -11,19 +11,7 @@ import io.spillway.cloud.api.CloudLabel;
 import io.spillway.cloud.api.CloudSource;
 
 /** The bytes of one version as they are, ready to be sent. */
-public final class NativeObject implements CloudSource {
-    private final long length;
-    private final String crc32c;
-    private final PackContent content;
-    private final CloudLabel label;
-
-    private NativeObject(long length, String crc32c, PackContent content, CloudLabel label) {
-        this.length = length;
-        this.crc32c = crc32c;
-        this.content = content;
-        this.label = label;
-    }
-
+public record NativeObject(long length, String crc32c, PackContent content, CloudLabel label) implements CloudSource {
     /**
      * Reads the whole content once and checks it against the identities.
      *
@@ -48,21 +36,6 @@ public final class NativeObject implements CloudSource {
     /** The same bytes with a label. */
     public NativeObject with(CloudLabel other) {
         return new NativeObject(length, crc32c, content, other);
-    }
-
-    @Override
-    public long length() {
-        return length;
-    }
-
-    @Override
-    public String crc32c() {
-        return crc32c;
-    }
-
-    @Override
-    public CloudLabel label() {
-        return label;
     }
 
     @Override

@@ -54,25 +54,24 @@ public final class Releaser {
     private final LocalChunks chunks;
     private final FormerCopies formerCopies;
     private final RetentionKeeper retention;
-    private final Tools tools;
+    private final AlarmBook alarms;
+    private final Clock clock;
+    private final Failpoints failpoints;
 
-    /** What must be in order before one of two copies goes: the policy, the pointers' backup, the copy that stays, and its lock. */
-    public record Safety(PolicyGate gate, BackupMaker backups, LocalChunks chunks, FormerCopies former,
-            RetentionKeeper retention) {}
-
-    /** What is injected so that tests own it, and where trouble is told. */
-    public record Tools(AlarmBook alarms, Clock clock, Failpoints failpoints) {}
-
-    public Releaser(IntentJournal journal, Targets targets, TargetCircuitBreaker breaker, Safety safety, Tools tools) {
+    public Releaser(IntentJournal journal, Targets targets, TargetCircuitBreaker breaker, PolicyGate gate,
+            BackupMaker backups, LocalChunks chunks, FormerCopies formerCopies, RetentionKeeper retention,
+            AlarmBook alarms, Clock clock, Failpoints failpoints) {
         this.journal = journal;
         this.targets = targets;
         this.breaker = breaker;
-        this.gate = safety.gate();
-        this.backups = safety.backups();
-        this.chunks = safety.chunks();
-        this.formerCopies = safety.former();
-        this.retention = safety.retention();
-        this.tools = tools;
+        this.gate = gate;
+        this.backups = backups;
+        this.chunks = chunks;
+        this.formerCopies = formerCopies;
+        this.retention = retention;
+        this.alarms = alarms;
+        this.clock = clock;
+        this.failpoints = failpoints;
     }
 
     /**
@@ -219,20 +218,20 @@ public final class Releaser {
     private ReleaseCount proven(Target target, List<Intent> pack) throws CloudException, ObjectStoreException {
         Committed committed = (Committed) pack.getFirst().state();
         if (!committed.remote().fingerprint().equals(target.fingerprint())) {
-            tools.alarms().raise("target " + target.name(), "has another identity than the one that holds "
+            alarms.raise("target " + target.name(), "has another identity than the one that holds "
                     + committed.remote().key() + "; bring back the former settings, or add it under another name");
             return new ReleaseCount(0, 0, pack.size(), 0);
         }
         try {
-            tools.failpoints().before(Step.SECOND_PROOF);
+            failpoints.before(Step.SECOND_PROOF);
             Evidence again = Proofs.again(target, committed.remote(), committed.evidence(),
-                    tools.clock().instant().truncatedTo(ChronoUnit.MILLIS));
+                    clock.instant().truncatedTo(ChronoUnit.MILLIS));
             Proofs.requireLastByte(target, target.exact(committed.remote()), committed.remote().length());
-            tools.failpoints().after(Step.SECOND_PROOF);
+            failpoints.after(Step.SECOND_PROOF);
             breaker.answered(target);
-            tools.alarms().clear(shredded(target));
+            alarms.clear(shredded(target));
             Set<IntentId> released = journal.release(pack, again);
-            pack.stream().filter(intent -> released.contains(intent.id())).forEach(tools.alarms()::clear);
+            pack.stream().filter(intent -> released.contains(intent.id())).forEach(alarms::clear);
             // Those that are gone meanwhile are not met again; a backup lacks the others.
             return new ReleaseCount(released.size(), 0, pack.size() - released.size(), 0);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
@@ -240,7 +239,7 @@ public final class Releaser {
             target.ownership().prove();
             ReleaseCount count = ReleaseCount.NONE;
             if (!target.canRead(committed.remote())) {
-                tools.alarms().raise(shredded(target),
+                alarms.raise(shredded(target),
                         "cannot be read, since the encryption key of their account was destroyed; the local ones are"
                                 + " kept and moved again");
             }
@@ -264,12 +263,12 @@ public final class Releaser {
                 ? formerCopies.stands(intent.container(), committed.former().get())
                 : chunks.holds(intent.container(), intent.generation());
         if (!stands) {
-            tools.alarms().raise(intent, "neither " + copy + " (" + why.getMessage() + ") nor " + former
+            alarms.raise(intent, "neither " + copy + " (" + why.getMessage() + ") nor " + former
                     + " is intact; both are kept as they are, check the target first");
             return new ReleaseCount(0, 0, 1, 0);
         }
         if (target.canRead(committed.remote())) {
-            tools.alarms().raise(intent,
+            alarms.raise(intent,
                     copy + " is missing or wrong; " + former + " is kept and moved again: " + why.getMessage());
         }
         Advance outcome = journal.advance(Step.REVOKE, intent, committed.revoke(String.valueOf(why.getMessage())));

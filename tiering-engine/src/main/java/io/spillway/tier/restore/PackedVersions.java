@@ -22,6 +22,7 @@ import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.pack.PackReader;
+import io.spillway.tier.target.RemotePack;
 import io.spillway.tier.target.Target;
 
 /** The object versions that some packs of a target hold, by nothing but the packs' own bytes. All of them are listed in memory. */

@@ -35,6 +35,7 @@ import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.pack.PackReader;
+import io.spillway.tier.target.RemotePack;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 

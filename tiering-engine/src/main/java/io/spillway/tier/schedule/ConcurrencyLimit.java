@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * The number of concurrent moves on one route: as many as its line asks for. Without a line, it grows by one while
  * throughput rises. A target that hangs
@@ -24,22 +26,35 @@ final class ConcurrencyLimit {
 
     private final int most;
     private final LongSupplier nanos;
+    @GuardedBy("this")
     private int slots;
+    @GuardedBy("this")
     private int forLine;
+    @GuardedBy("this")
     private int taken;
+    @GuardedBy("this")
     private long changed;
     /** Since the count began: when, how much arrived in how many moves, and whether anybody missed a slot. */
+    @GuardedBy("this")
     private long begun;
+    @GuardedBy("this")
     private long arrived;
+    @GuardedBy("this")
     private int ended;
+    @GuardedBy("this")
     private boolean missed;
     /** It stood still, and nothing has arrived since: nobody waits for it. */
+    @GuardedBy("this")
     private boolean hung;
     /** Somebody went on without waiting any longer, and wants to know when something arrives. */
+    @GuardedBy("this")
     private boolean passedOver;
     /** How much arrived in a nanosecond before the last slot was added. */
+    @GuardedBy("this")
     private double before;
+    @GuardedBy("this")
     private boolean added;
+    @GuardedBy("this")
     private long settled;
 
     /** @param nanos the clock that only goes on */
@@ -83,6 +98,7 @@ final class ConcurrencyLimit {
         return true;
     }
 
+    @GuardedBy("this")
     private long untilStandStill() {
         return hung ? 0 : HANGS.toNanos() - (nanos.getAsLong() - changed);
     }
@@ -132,6 +148,7 @@ final class ConcurrencyLimit {
         return wanted;
     }
 
+    @GuardedBy("this")
     private void compare(double now) {
         if (now > before * WORTH) {
             before = now;

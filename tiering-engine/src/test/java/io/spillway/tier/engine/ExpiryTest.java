@@ -369,12 +369,12 @@ class ExpiryTest extends EngineScenario {
         node.inForce(held);
         assertThat(node.engine().alarms()).isEmpty();
 
-        node.engine().lookAtBrakes();
-        node.engine().lookAtBrakes();
+        node.engine().brakes().look();
+        node.engine().brakes().look();
         assertThat(node.engine().alarms()).singleElement().satisfies(alarm -> assertThat(alarm.subject())
                 .isEqualTo("expiry in bucket raw-2026 by policy archive"));
         node.removePolicy();
-        node.engine().lookAtBrakes();
+        node.engine().brakes().look();
         assertThat(node.engine().alarms()).isEmpty();
     }
 
@@ -384,11 +384,11 @@ class ExpiryTest extends EngineScenario {
         for (String key : node.list()) {
             node.delete(key);
         }
-        node.engine().lookAtBrakes();
+        node.engine().brakes().look();
         assertThat(node.engine().alarms()).as("the brake holds the policy nevertheless").hasSize(1);
 
         node.cluster().store().deleteContainer(node.context(), TestNode.BUCKET);
-        node.engine().lookAtBrakes();
+        node.engine().brakes().look();
         assertThat(node.engine().alarms()).isEmpty();
     }
 

@@ -67,7 +67,7 @@ class IntelligentTieringTest extends EngineScenario {
 
     @Test
     void knownDamageOutlastsTheArchiving() throws Exception {
-        RemoteObjects objects = node.engine().remoteObjects();
+        RemoteObjects objects = node.engine().directory().objects();
         RemoteObjects.Held pack = objects.page(node.bucket().ref(), 0, 1).getFirst();
         var damaged = new RemoteObjects.Proof(RemoteObjects.Grade.WHOLE, now(),
                 Optional.of(new RemoteObjects.Doubt(RemoteObjects.Cause.ALTERED, now())));

@@ -346,8 +346,8 @@ public final class TestNode implements AutoCloseable {
                         setup.clock(), setup.clock()::ticks, new SecureRandom()));
         var node = new TestNode(folder, setup, plain, deep, far, pair, otherPair, deepFaults, farFaults,
                 cluster);
-        reader.set(node.engine.watched("cold", reader.get()));
-        both.set(node.engine.watched(PAIR, both.get()));
+        reader.set(node.engine.watch().watched("cold", reader.get()));
+        both.set(node.engine.watch().watched(PAIR, both.get()));
         restores.set(Optional.of(node.engine.restores()));
         return node;
     }

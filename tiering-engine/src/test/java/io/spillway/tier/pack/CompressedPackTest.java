@@ -22,7 +22,7 @@ class CompressedPackTest {
 
     private static byte[] compress(byte[] metachunk) {
         try (BlockCompressor compressor = new BlockCompressor()) {
-            return compressor.compress(metachunk);
+            return WholeMetachunks.compress(compressor, metachunk);
         }
     }
 

@@ -39,7 +39,7 @@ class PackExampleTest {
         try (BlockCompressor compressor = new BlockCompressor()) {
             for (String[] object : new String[][]{{"a.txt", "d", "hello, tier"}, {"b.txt", "e", "a".repeat(100)}}) {
                 byte[] content = object[2].getBytes(StandardCharsets.US_ASCII);
-                byte[] stored = compressor.compress(content);
+                byte[] stored = WholeMetachunks.compress(compressor, content);
                 bytes.write(stored);
                 identities.add(new PackIdentity(
                         new ClusterId(UUID.fromString("6f1c2d3e-4a5b-4c6d-8e9f-0a1b2c3d4e5f")),

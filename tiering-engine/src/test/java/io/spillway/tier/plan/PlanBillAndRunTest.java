@@ -204,8 +204,8 @@ class PlanBillAndRunTest {
     private Terms terms(PolicyVersion policy, Instant until) throws ObjectStoreException {
         return new Terms(now, prices.targets(), Map.of(), Optional.empty(), prices.alternatives(), 0, prices.growth(),
                 Optional.of(until), prices.layout(), 0)
-                .under(new Conditions(Optional.of(node.engine().pressed(policy, now)),
-                        node.engine().spent(policy.policy(), now), Conditions.IDEAL.links(),
+                .under(new Conditions(Optional.of(node.engine().pressed(policy, now, _ -> {})),
+                        node.engine().spending().spent(policy.policy(), now), Conditions.IDEAL.links(),
                         Optional.of(new Conditions.Upkeep(TestNode.RELEASE_GRACE, Expiry.KEPT, TestNode.GARBAGE_GRACE,
                                 TestNode.DEAD,
                                 DAY.multipliedBy(BACKUP_DAYS), DAY, AUDITS.every(), AUDITS.requests(), AUDITS.bytes(),

@@ -15,6 +15,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.pack.BlockCompressor;
 import io.spillway.tier.pack.Pack;
+import io.spillway.tier.pack.WholeMetachunks;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +37,7 @@ class CompressedBytesTest {
 
     private RemoteCopy at(byte[] metachunk) {
         try (BlockCompressor compressor = new BlockCompressor()) {
-            byte[] compressed = compressor.compress(metachunk);
+            byte[] compressed = WholeMetachunks.compress(compressor, metachunk);
             assertThat(compressed.length).isLessThan(metachunk.length * 3 / 4);
             stored = new byte[OFFSET + compressed.length + 50];
             System.arraycopy(compressed, 0, stored, OFFSET, compressed.length);

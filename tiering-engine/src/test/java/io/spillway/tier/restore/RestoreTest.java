@@ -144,7 +144,7 @@ class RestoreTest extends RestoreScenario {
             node.createBucket();
             node.put("expired", bytes(1, 150_000));
             Candidate due = node.candidate("expired");
-            node.engine().expiry().expire(node.bucket().ref(),
+            node.engine().directory().expiry().expire(node.bucket().ref(),
                     new Expiry.ByRule("archive", 1, "old", 10, Optional.empty()),
                     List.of(new Expiry.Due(due.generation().key(), due.generation().version(), 1, due.touched())));
             assertThat(node.list()).isEmpty();

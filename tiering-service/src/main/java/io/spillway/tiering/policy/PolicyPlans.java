@@ -102,7 +102,7 @@ public final class PolicyPlans implements AutoCloseable {
      */
     public Planned plan(Policy policy, String text, Optional<Instant> at) throws TierException, ObjectStoreException {
         Optional<String> obstacle = policies.obstacle(policy).or(() -> policy.protect().target()
-                .filter(_ -> policy.protect().lock()).flatMap(engine.retentionGaps()::cannotLock));
+                .filter(_ -> policy.protect().lock()).flatMap(engine.retention().gaps()::cannotLock));
         if (obstacle.isPresent()) {
             throw new TierException(obstacle.get());
         }
@@ -239,7 +239,7 @@ public final class PolicyPlans implements AutoCloseable {
                 .map(action -> String.join("+", new TreeSet<>(((Action.Tier) action).targets())))
                 .collect(Collectors.toSet());
         try {
-            return engine.retentionGaps().planned(Stream.concat(buckets.gained().stream(), buckets.kept().stream())
+            return engine.retention().gaps().planned(Stream.concat(buckets.gained().stream(), buckets.kept().stream())
                     .collect(Collectors.toSet()), targets).stream().limit(BUCKETS)
                     .map(gap -> gap.what() + "; " + gap.remedy()).toList();
         } catch (ObjectStoreException e) {
@@ -293,7 +293,7 @@ public final class PolicyPlans implements AutoCloseable {
             engine.alarmBook().clear(PolicyRegistry.targetsOf(planned.change().policy()));
             engine.alarmBook().clear(PressureRelief.goalOf(planned.change().policy()));
             engine.alarmBook().clear(PolicyRegistry.siteOf(planned.change().policy()));
-            engine.lookAtBrakes();
+            engine.brakes().look();
             protect();
             promises.forget(planned.change().policy());
             return;
@@ -307,7 +307,7 @@ public final class PolicyPlans implements AutoCloseable {
         found.bill().filter(_ -> Duration.between(terms.from(), clock.instant()).toDays() == 0)
                 .ifPresent(bill -> promises.make(policies.newest(next.policy().name()).orElse(next), bill, terms));
         engine.alarmBook().clear("policy " + planned.change().policy());
-        engine.lookAtBrakes();
+        engine.brakes().look();
         protect();
         policies.lookAtEmptied(engine.alarmBook());
         policies.lookAtSite(next.policy(), engine.alarmBook());

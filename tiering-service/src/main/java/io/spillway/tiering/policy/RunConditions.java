@@ -40,7 +40,7 @@ public record RunConditions(TieringEngine engine, PriceCatalog prices, Supplier<
     public Terms of(Policy policy, Terms terms, Consumer<String> notes) throws ObjectStoreException {
         return terms
                 .under(new Conditions(Optional.of(engine.pressed(new PolicyVersion(policy, 0), terms.from(), notes)),
-                        engine.spent(policy, terms.from()), target -> link(target, terms.bytesPerSecond()),
+                        engine.spending().spent(policy, terms.from()), target -> link(target, terms.bytesPerSecond()),
                         Optional.of(upkeep)));
     }
 

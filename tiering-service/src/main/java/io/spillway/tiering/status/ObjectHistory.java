@@ -298,7 +298,7 @@ public final class ObjectHistory {
     }
 
     private List<Expired> expired(ContainerRef ref, ObjectKey key) throws ObjectStoreException {
-        return engine.expiry().expired(ref, key.value(), Optional.empty(), EXPIRED).stream()
+        return engine.directory().expiry().expired(ref, key.value(), Optional.empty(), EXPIRED).stream()
                 .filter(gone -> gone.key().equals(key)).toList();
     }
 

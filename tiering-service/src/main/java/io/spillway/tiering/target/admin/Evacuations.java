@@ -149,7 +149,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                 .limit(REASONS).forEach(alarm -> waits.add(alarm.subject() + ": " + alarm.message()));
         for (String name : List.of(from, to)) {
             // It becomes an alarm only after a minute.
-            engine.silentSince(name)
+            engine.watch().silentSince(name)
                     .filter(_ -> waits.stream().noneMatch(told -> told.startsWith("target " + name + ":")))
                     .ifPresent(_ -> waits.add("target " + name + " does not answer"));
         }

@@ -1,4 +1,4 @@
-package io.spillway.tier.restore;
+package io.spillway.tier.target;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -10,10 +10,9 @@ import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.StoredSource;
 import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.pack.PackBytes;
-import io.spillway.tier.target.Target;
 
 /** A pack in a target, decrypted. Small reads share requests. A failure of the target is the cause of the IOException. */
-final class RemotePack implements PackBytes {
+public final class RemotePack implements PackBytes {
     /** Holds the identities of several small objects, and costs about as much as a request. */
     private static final int WINDOW = 64 << 10;
 
@@ -21,7 +20,7 @@ final class RemotePack implements PackBytes {
     private byte[] window = new byte[0];
     private long windowAt;
 
-    RemotePack(Target target, ExactRef ref, long length) throws CloudException {
+    public RemotePack(Target target, ExactRef ref, long length) throws CloudException {
         this.pack = target.reader().pack(ref.ref(), length);
     }
 
