@@ -13,7 +13,7 @@ public final class WholeMetachunks {
             ByteBuffer only = compressor.compress(metachunk, 0, length);
             byte[] block = new byte[only.remaining()];
             only.get(block);
-            return block;
+            return block.length == length ? metachunk : block;
         }
         int blocks = PackFormat.blocks(length);
         ByteBuffer stored = ByteBuffer.allocate(4 * blocks + length).position(4 * blocks);
