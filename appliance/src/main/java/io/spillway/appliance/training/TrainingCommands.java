@@ -40,7 +40,8 @@ final class TrainingCommands {
                         "--encryption", "on"),
                 List.of("target", "list"), List.of("target", "probe", "cold"), List.of("policy", "check", policy),
                 List.of("policy", "plan", policy), List.of("policy", "simulate", policy),
-                List.of("policy", "apply", policy, "--yes"),
+                // Without a policy the files are stored locally, and with one they go straight into packs.
+                List.of("import", share, "share/local", "--wait", "--yes"), List.of("policy", "apply", policy, "--yes"),
                 List.of("import", share, "share", "--wait", "--yes"),
                 List.of("policy", "list"), List.of("policy", "run", "training", "--at", later, "--wait"),
                 List.of("explain", object), List.of("recall", object, "--wait"),

@@ -18,12 +18,13 @@ import io.spillway.tiering.TierException;
 import io.spillway.tiering.policy.BucketLifecycles;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.transfer.bucket.DirectTargets;
 import io.spillway.transfer.bucket.Tiering;
 
 /** The policies and the tiering engine, as imports use them. */
 public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, TieringEngine engine,
         Transitions transitions, ContainerEntries containers, Supplier<Capacity> disks,
-        Clock clock) implements Tiering {
+        DirectTargets directTargets, Clock clock) implements Tiering {
     @Override
     public List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException {
         List<PolicyVersion> governing = new ArrayList<>();

@@ -10,6 +10,7 @@ import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.TransferConfiguration;
 import io.spillway.appliance.node.NodeFolders;
+import io.spillway.appliance.transfer.EngineDirectTargets;
 import io.spillway.appliance.transfer.EngineTiering;
 import io.spillway.appliance.transfer.TransferRequests;
 import io.spillway.cluster.ClusterNode;
@@ -21,6 +22,7 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.status.LocalCapacity;
+import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.target.TargetProviders;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.folder.AllowedFolders;
@@ -49,12 +51,15 @@ final class TransferFactory {
     }
 
     @Singleton
-    Tiering tiering(PolicyRegistry policies, PolicyScheduler scheduler, TieringEngine engine, LocalCapacity capacity) {
+    Tiering tiering(PolicyRegistry policies, PolicyScheduler scheduler, TieringEngine engine, LocalCapacity capacity,
+            MeteredTransitions counters) {
+        var direct = new EngineDirectTargets(policies, scheduler, engine.directUploads(), cluster.directory(),
+                cluster.directory(), counters, clock);
         return new EngineTiering(policies, scheduler, engine, cluster.directory().transitions(), cluster.directory(),
                 () -> {
                     PoolUse usable = capacity.usable();
                     return new Tiering.Capacity(usable.total(), usable.free());
-                }, clock);
+                }, direct, clock);
     }
 
     @Singleton

@@ -99,6 +99,12 @@ public final class Tally {
         return amounts.getOrDefault(count, Amount.NONE);
     }
 
+    /** Returns what a copy has stored on the local disks. Its effects count what went straight to a target. */
+    public Amount copiedLocally() {
+        Amount direct = effects.values().stream().reduce(Amount.NONE, Amount::plus);
+        return new Amount(get(Count.COPIED).objects - direct.objects, get(Count.COPIED).bytes - direct.bytes);
+    }
+
     public Map<Effect, Amount> effects() {
         return Collections.unmodifiableMap(effects);
     }

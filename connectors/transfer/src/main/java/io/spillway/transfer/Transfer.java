@@ -26,6 +26,17 @@ public interface Transfer extends AutoCloseable {
      */
     Items items(String after, Excludes excludes) throws TransferException, ObjectStoreException;
 
+    /** Lists the source for the copy, which may use what the plan has found. */
+    default Items itemsToCopy(String after, Excludes excludes, Tally plan)
+            throws TransferException, ObjectStoreException {
+        return items(after, excludes);
+    }
+
+    /** Tells the operator how the copy will carry out a plan. */
+    default List<Notice> announce(Tally plan) {
+        return List.of();
+    }
+
     /** What the operator should know about the items that this instance has planned. */
     default List<Notice> planned() {
         return List.of();

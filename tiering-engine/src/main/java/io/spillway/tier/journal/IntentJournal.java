@@ -23,6 +23,7 @@ import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
+import io.spillway.cluster.api.transition.AgeClass;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;

@@ -3,11 +3,13 @@ package io.spillway.tier.move;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent;
@@ -79,6 +81,17 @@ public final class Admission {
         return breaker.admits(target) && (!planned || breaker.hasRoom(target, bytes))
                 ? new Decision.Proceed(target)
                 : new Decision.Defer(subject + " is paused or full");
+    }
+
+    /**
+     * Returns the target if an import may send it a pack now. Archive classes are excluded, because their packs cannot
+     * be read back. So is a target near its budget, which packs that are under way together would overdraw.
+     */
+    Optional<Target> admitImport(String name, long bytes) {
+        return targets.find(name).filter(target -> target.layout() == Target.Layout.PACKS
+                && target.members().stream().noneMatch(member -> ObjectStat.isArchive(member.storageClass()))
+                && targets.evacuation(name).isEmpty() && targets.rest(name).isEmpty() && !targets.isNearBudget(name)
+                && breaker.admits(target) && breaker.hasRoom(target, bytes));
     }
 
     private boolean isEvacuationCancelled(Intent intent, Movement.Tier movement) {

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 import io.spillway.cluster.api.digest.Digests;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.tier.pack.BlockCompressor;
 import io.spillway.tier.pack.BlockTable;
@@ -39,48 +42,74 @@ final class PackWriter implements SourceReader.Sink, AutoCloseable {
         this.compressor = target.compression().isOn() ? Optional.of(new BlockCompressor()) : Optional.empty();
     }
 
+    /** @param worthCompressing whether the object was stored plain for its first block, although later ones shrink */
+    private record Encoded(long stored, ByteBuffer crcs, boolean worthCompressing) {
+        String digest() {
+            return HexFormat.of().formatHex(Digests.sha256().digest(crcs.array()));
+        }
+    }
+
     @Override
     public void add(Batch.Item item) throws IOException {
-        long stored = encode(item, false);
+        Encoded encoded = encodeVerified(item, false);
+        addEntry(item.identity(), encoded.worthCompressing ? encodeVerified(item, true) : encoded);
         versions.add(item.version());
-        identities.add(item.identity().taking(stored));
-        length += stored;
     }
 
     /**
-     * Appends an object and returns its stored length. The first block decides on compression; if only later blocks
-     * shrink, the object is encoded again.
+     * Adds an object that has no checksums yet and can be read only once, and returns its block checksums.
+     *
+     * @param identify gives the object's identity for the digest of those checksums
      */
-    private long encode(Batch.Item item, boolean forceCompression) throws IOException {
-        long size = item.identity().length();
-        int[] crcs = new int[(int) Math.ceilDiv(size, block.length)];
+    byte[] addNew(long size, InputStream content, Function<String, PackIdentity> identify) throws IOException {
+        Encoded encoded = encode(content, size, false);
+        if (encoded.worthCompressing || content.read() >= 0) {
+            throw new IOException("the object has to be read again");
+        }
+        addEntry(identify.apply(encoded.digest()), encoded);
+        return encoded.crcs.array();
+    }
+
+    private void addEntry(PackIdentity identity, Encoded encoded) {
+        identities.add(identity.taking(encoded.stored));
+        length += encoded.stored;
+    }
+
+    private Encoded encodeVerified(Batch.Item item, boolean forceCompression) throws IOException {
+        try (InputStream in = item.content().open(0)) {
+            Encoded encoded = encode(in, item.identity().length(), forceCompression);
+            if (!encoded.digest().equals(item.identity().blocksDigest())) {
+                throw new PackContentException("the version does not match the block checksums in its metadata", null);
+            }
+            return encoded;
+        }
+    }
+
+    /** Writes an object behind the last entry. Its first block decides on compression. */
+    private Encoded encode(InputStream in, long size, boolean forceCompression) throws IOException {
+        ByteBuffer crcs = ByteBuffer.allocate((int) Math.ceilDiv(size, block.length) * Integer.BYTES);
         ByteBuffer table = ByteBuffer.allocate(BlockTable.bytes(size));
         boolean compressed = forceCompression;
         long end = table.capacity();
-        try (InputStream in = item.content().open(0)) {
-            for (int i = 0; i < crcs.length; i++) {
-                long offset = (long) i * block.length;
-                ByteBuffer plain = ByteBuffer.wrap(block, 0,
-                        in.readNBytes(block, 0, (int) Math.min(block.length, size - offset)));
-                crcs[i] = Digests.crc32c(plain.duplicate());
-                ByteBuffer frame = forceCompression || mayShrink(plain.limit()) ? compress(plain) : plain;
-                int frameBytes = frame.remaining();
-                compressed |= i == 0 && frameBytes + table.capacity() < plain.limit();
-                int _ = compressed ? buffer.write(frame, length + end) : buffer.write(plain, length + offset);
-                if (table.hasRemaining()) {
-                    table.putInt(frameBytes);
-                }
-                end += frameBytes;
+        for (long offset = 0; offset < size; offset += block.length) {
+            ByteBuffer plain = ByteBuffer.wrap(block, 0, (int) Math.min(block.length, size - offset));
+            if (in.readNBytes(block, 0, plain.limit()) < plain.limit()) {
+                throw new PackContentException("the version has fewer bytes than its metadata says", null);
             }
-        }
-        if (!Pack.holds(item.identity(), crcs)) {
-            throw new PackContentException("the version does not match the block checksums in its metadata", null);
+            crcs.putInt(Digests.crc32c(plain.duplicate()));
+            ByteBuffer frame = forceCompression || mayShrink(plain.limit()) ? compress(plain) : plain;
+            int frameBytes = frame.remaining();
+            compressed |= offset == 0 && frameBytes + table.capacity() < plain.limit();
+            int _ = compressed ? buffer.write(frame, length + end) : buffer.write(plain, length + offset);
+            if (table.hasRemaining()) {
+                table.putInt(frameBytes);
+            }
+            end += frameBytes;
         }
         if (compressed) {
             buffer.write(table.flip(), length);
-            return end;
         }
-        return BlockCompressor.pays(size, end) ? encode(item, true) : size;
+        return new Encoded(compressed ? end : size, crcs, !compressed && BlockCompressor.pays(size, end));
     }
 
     private boolean mayShrink(int size) {
@@ -98,6 +127,10 @@ final class PackWriter implements SourceReader.Sink, AutoCloseable {
     /** Returns the versions that were added, in the order of the pack. */
     List<Generation> versions() {
         return versions;
+    }
+
+    VersionId firstVersion() {
+        return identities.getFirst().version();
     }
 
     PackLayout layout() {

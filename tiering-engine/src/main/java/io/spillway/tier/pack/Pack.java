@@ -55,11 +55,6 @@ public final class Pack implements CloudSource {
         byte[] _ = EntryTables.read(identity, content, 0);
     }
 
-    /** Whether these are the block checksums of the identity's metachunk. */
-    public static boolean holds(PackIdentity identity, int[] crcs) {
-        return PackFormat.digest(crcs).equals(identity.blocksDigest());
-    }
-
     public PackLayout layout() {
         return layout;
     }

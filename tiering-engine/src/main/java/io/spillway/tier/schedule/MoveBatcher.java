@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
+import io.spillway.cluster.api.transition.AgeClass;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
-import io.spillway.tier.journal.AgeClass;
 import io.spillway.tier.move.PackLimits;
 
 /**

@@ -254,6 +254,12 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         return committed;
     }
 
+    /** Counts objects that an import wrote straight into a pack as moved and released. */
+    public void countImported(String policy, String target, long objects, long bytes) {
+        add(target, new Moves(objects, bytes, objects, 0, 0));
+        byPolicy.merge(policy, bytes, Long::sum);
+    }
+
     @Override
     public Set<IntentId> commitRecalls(List<LocalCopy> copies) throws ObjectStoreException {
         Set<IntentId> recalled = transitions.commitRecalls(copies);

@@ -27,6 +27,7 @@ import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
 import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.schedule.Hardware;
+import io.spillway.cluster.api.transition.DirectPack;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
 import io.spillway.line.pace.Throttle;
@@ -120,9 +121,14 @@ public final class BucketWriter {
 
     /** Waits until an object of this size may be written. The source is to be opened only afterwards. */
     public Write begin(long size) throws TransferException.NoSpace {
-        Write write = new Write(size);
+        return begin(size, size);
+    }
+
+    /** @param localBytes the part of the size that the local disks store */
+    public Write begin(long size, long localBytes) throws TransferException.NoSpace {
+        Write write = new Write(size, localBytes);
         try {
-            space.begin(size);
+            space.begin(localBytes);
             write.admitted = true;
             throttle.pass(Math.min(size, PREPAID));
             return write;
@@ -134,6 +140,10 @@ public final class BucketWriter {
 
     public ObjectImports.Batch beginBatch() throws ObjectStoreException {
         return imports.beginBatch(context, name);
+    }
+
+    ObjectImports.Batch beginPack(DirectPack pack) throws ObjectStoreException {
+        return imports.beginPack(context, name, pack);
     }
 
     public void putMarker(ObjectKey key, Instant modified, WriteCondition condition) throws ObjectStoreException {
@@ -162,9 +172,11 @@ public final class BucketWriter {
     /** The permission to write one object. */
     public final class Write implements AutoCloseable {
         private final long size;
+        private final long localBytes;
         private boolean admitted;
 
-        private Write(long size) {
+        private Write(long size, long localBytes) {
+            this.localBytes = localBytes;
             this.size = size;
             if (size > LARGE) {
                 queueFor(large);
@@ -226,7 +238,7 @@ public final class BucketWriter {
         @Override
         public void close() {
             if (admitted) {
-                space.end(size);
+                space.end(localBytes);
             }
             if (size > LARGE) {
                 large.release();

@@ -77,7 +77,7 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
     }
 
     /** An expiry wins over a move. */
-    private Optional<Effect> of(Facts facts) {
+    Optional<Effect> of(Facts facts) {
         Instant now = clock.instant();
         Optional<Effect> move = Optional.empty();
         for (PolicyVersion policy : policies) {

@@ -34,6 +34,8 @@ public interface Tiering {
     /** The alarm of a target, which may be why no space is freed. */
     Optional<String> targetAlarm();
 
+    DirectTargets directTargets();
+
     /** For one attempt of a job. */
     Losses losses() throws ObjectStoreException;
 

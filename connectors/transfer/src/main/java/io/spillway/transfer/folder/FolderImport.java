@@ -43,7 +43,10 @@ import io.spillway.transfer.TransferRequest.Folder;
 import io.spillway.transfer.TransferRequest.Option;
 import io.spillway.transfer.bucket.Bucket;
 import io.spillway.transfer.bucket.BucketWriter;
+import io.spillway.transfer.bucket.DirectImport;
+import io.spillway.transfer.bucket.DirectTargets;
 import io.spillway.transfer.bucket.Forecast;
+import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.folder.FolderWalk.Entry;
 
 /** Copies a folder into a bucket. Each object gets its file's modification time as its last-modified time. */
@@ -63,11 +66,14 @@ public final class FolderImport implements Transfer {
     private final BucketWriter writer;
     private final Forecast forecast;
     private final Throttle throttle;
+    private final DirectImport direct;
     private final boolean rulesReadMetadata;
+    private volatile List<Tally.Effect> plannedDirectMoves = List.of();
     private volatile boolean sawReads;
 
     public FolderImport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
-            BucketWriter writer, Forecast forecast, Throttle throttle) {
+            BucketWriter writer, Forecast forecast, Throttle throttle, DirectTargets targets) {
+        this.direct = new DirectImport(request, forecast, writer, targets);
         this.request = request;
         this.folder = folder;
         this.allowed = allowed;
@@ -125,6 +131,18 @@ public final class FolderImport implements Transfer {
             return Optional.empty();
         };
         return ItemBatch.group(entries, BATCH_FILES, throttle, Batch::new);
+    }
+
+    @Override
+    public Items itemsToCopy(String after, Excludes excludes, Tally plan) throws TransferException {
+        plannedDirectMoves = DirectImport.largeMoves(plan);
+        Items batches = items(after, excludes);
+        return direct.findMoves(plan).isEmpty() ? batches : new PacksAhead(batches, after, direct, plan);
+    }
+
+    @Override
+    public List<Notice> announce(Tally plan) {
+        return direct.announce(plan);
     }
 
     /** A share that went away is no reason to list each of its files as a failure. */
@@ -192,16 +210,37 @@ public final class FolderImport implements Transfer {
     }
 
     /** Files that share one page of the bucket, their syncs and one log command. */
-    private final class Batch extends ItemBatch {
-        private final List<File> files = members(File.class);
+    private final class Batch extends ItemBatch implements PacksAhead.Packable {
+        private List<File> files = members(File.class);
 
         Batch(List<Item> members) {
             super(members, throttle);
         }
 
         @Override
+        public List<File> findNewFiles() throws ObjectStoreException {
+            Set<ObjectKey> existing = bucket.findAll(files.stream().map(File::key).toList()).keySet();
+            return files.stream().filter(file -> !existing.contains(file.key)).toList();
+        }
+
+        /** Files in packs weigh on their uploads instead. */
+        @Override
+        public int weight() {
+            return Math.max(1, super.weight() - (int) files.stream().filter(file -> file.upload.isPresent()).count());
+        }
+
+        @Override
+        public void copy(Tally tally) throws TransferException, ObjectStoreException {
+            for (File file : files) {
+                file.awaitPack(tally);
+            }
+            files = files.stream().filter(file -> !file.stored).toList();
+            super.copy(tally);
+        }
+
+        @Override
         protected void lookUp() throws ObjectStoreException {
-            Map<ObjectKey, BatchReads.Listed> found = bucket.findAll(files.stream().map(file -> file.key).toList());
+            Map<ObjectKey, BatchReads.Listed> found = bucket.findAll(files.stream().map(File::key).toList());
             Set<VersionId> lost = bucket.findLost(found.values().stream().map(BatchReads.Listed::stat).toList());
             for (File file : files) {
                 BatchReads.Listed listed = found.get(file.key);
@@ -218,7 +257,7 @@ public final class FolderImport implements Transfer {
             try (ObjectImports.Batch batch = writer.beginBatch()) {
                 try {
                     for (File file : files) {
-                        file.addTo(batch);
+                        file.addTo(batch, file.bytes());
                     }
                 } catch (TransferException.NoSpace | ObjectStoreException.InsufficientStorage _) {
                     // What has fitted is committed, so that a policy can move it.
@@ -231,7 +270,7 @@ public final class FolderImport implements Transfer {
         }
     }
 
-    private final class File implements Item {
+    private final class File implements Item, DirectImport.Source {
         private final Entry.Found entry;
         private final ObjectKey key;
         /** The current object. It has its tags only after {@link #lookUpAlone}. */
@@ -240,6 +279,7 @@ public final class FolderImport implements Transfer {
         private Instant knownRead = Instant.EPOCH;
         /** Whether its batch has committed it. */
         private boolean stored;
+        private Optional<PacksAhead.Upload> upload = Optional.empty();
 
         File(Entry.Found entry, ObjectKey key) {
             this.entry = entry;
@@ -296,19 +336,45 @@ public final class FolderImport implements Transfer {
             if (object.isPresent()) {
                 lookUpAlone();
             }
-            forecast.count(facts(file).withTags(tags(object).pairs()), tally);
+            forecast.count(facts().withTags(tags(object).pairs()), tally);
             if (object.isPresent()) {
                 bucket.displaced(object.get(), lastModified(file), forecast.clock().instant())
                         .filter(forecast::expires).ifPresent(facts -> forecast.count(facts, tally));
             }
         }
 
-        void addTo(ObjectImports.Batch batch) throws TransferException.NoSpace, ObjectStoreException {
+        @Override
+        public ObjectKey key() {
+            return key;
+        }
+
+        @Override
+        public Instant modified() {
+            return entry.status().modified();
+        }
+
+        @Override
+        public void assignTo(PacksAhead.Upload pack) {
+            upload = Optional.of(pack);
+        }
+
+        @Override
+        public void addToPack(ObjectImports.Batch batch) throws TransferException.NoSpace, ObjectStoreException {
+            addTo(batch, 0);
+        }
+
+        void awaitPack(Tally tally) throws TransferException, ObjectStoreException {
+            Optional<Tally.Effect> move = upload.isPresent() ? upload.get().awaitCommit(key) : Optional.empty();
+            move.ifPresent(done -> tally.add(done, new Tally.Amount(1, bytes())));
+            stored = move.isPresent();
+        }
+
+        void addTo(ObjectImports.Batch batch, long localBytes) throws TransferException.NoSpace, ObjectStoreException {
             FileStatus file = entry.status();
             if (isUpToDate(file) || !mayWrite(file)) {
                 return;
             }
-            try (BucketWriter.Write write = writer.begin(file.length());
+            try (BucketWriter.Write write = writer.begin(file.length(), localBytes);
                     SourceFile source = SourceFile.open(entry.path(), file)) {
                 write.add(batch, putRequest(file, source), history(file), source);
             } catch (IOException | ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey
@@ -376,6 +442,10 @@ public final class FolderImport implements Transfer {
                 if (read.isPresent() && !isOwnRead(file, object.get())) {
                     writer.noteRead(object.get(), read.get());
                 }
+                if (writer.wrote(object.get()) && !object.get().storageClass().equals(ObjectStat.STANDARD)) {
+                    // Its pack was committed after the last checkpoint, and still needs the backup.
+                    plannedDirectMoves.forEach(move -> tally.add(move, Tally.Amount.NONE));
+                }
                 tally.add(writer.wrote(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
             } else if (mayWrite(file)) {
                 try (BucketWriter.Write write = writer.begin(file.length());
@@ -394,7 +464,7 @@ public final class FolderImport implements Transfer {
             FileStatus file = entry.status();
             tally.add(Count.TOTAL, file.length());
             if (object.isEmpty()) {
-                boolean expired = forecast.surelyExpires(facts(file));
+                boolean expired = forecast.surelyExpires(facts());
                 tally.add(expired ? Count.EXPIRED : Count.DIFFERENT, file.length());
                 if (!expired) {
                     tally.report(Kind.MISSING, name(), "");
@@ -480,7 +550,9 @@ public final class FolderImport implements Transfer {
             return new ObjectAttributes(Map.of("content-type", FileMetadata.contentType(name(), file)), metadata);
         }
 
-        private Facts facts(FileStatus file) {
+        @Override
+        public Facts facts() {
+            FileStatus file = entry.status();
             return bucket.facts(key, rulesReadMetadata ? FileMetadata.write(file) : Map.of()).withSize(file.length())
                     .withCreated(lastModified(file))
                     .withTags(Map.of())

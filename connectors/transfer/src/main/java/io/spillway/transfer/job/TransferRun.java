@@ -102,6 +102,7 @@ final class TransferRun {
             if (seesAll) {
                 progress = progress.with(progress.survey().and(excludes.unmatched()).and(transfer.planned()));
             }
+            progress = progress.with(progress.survey().and(transfer.announce(progress.of(Phase.PLAN))));
             run.checkpoint(now -> now.with(progress.begin(Phase.COPY)).in(JobState.READY));
             return;
         }
@@ -110,6 +111,7 @@ final class TransferRun {
             meter(job).expect(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED).bytes());
             pass(transfer, this::copy);
             earlyRuns.finish();
+            backUpDirectPacks();
             meter(job).expect(0);
             progress = progress.begin(Phase.COMPARE);
             checkpoint();
@@ -120,6 +122,14 @@ final class TransferRun {
         run.checkpoint(now -> now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0)).in(JobState.DONE));
         LOG.info("transfer {} from {} to {} is {}", job.id(), job.request().source(), job.request().destination(),
                 run.job().state().label());
+    }
+
+    /** Objects that went straight into packs survive the loss of this site only once a backup names them. */
+    private void backUpDirectPacks() throws TransferException, ObjectStoreException {
+        for (String target : progress.of(Phase.COPY).effects().keySet().stream()
+                .flatMap(move -> move.target().stream()).distinct().toList()) {
+            transfers.tiering().directTargets().backUp(job.request().bucket(), target);
+        }
     }
 
     private void runEarly(String policy) {
@@ -151,7 +161,9 @@ final class TransferRun {
     /** Takes the items of the current phase from the cursor to the end. */
     private void pass(Transfer transfer, OrderedPool.Step step)
             throws TransferException, ObjectStoreException, InterruptedException {
-        Transfer.Items items = transfer.items(progress.cursor(), excludes);
+        Transfer.Items items = progress.phase() == Phase.COPY
+                ? transfer.itemsToCopy(progress.cursor(), excludes, progress.of(Phase.PLAN))
+                : transfer.items(progress.cursor(), excludes);
         Pass pass = new Pass();
         try (OrderedPool pool = new OrderedPool(transfers.threads(transfer), transfers.sizer(transfer),
                 (item, tally) -> {
@@ -207,7 +219,7 @@ final class TransferRun {
             if (progress.phase() == Phase.COPY) {
                 counted += result.tally().get(Tally.Count.COPIED).bytes();
                 copied.accept(result.tally().get(Tally.Count.COPIED));
-                earlyRuns.add(result.tally().get(Tally.Count.COPIED), Duration.ofNanos(ticker.nanos() - attemptBegun));
+                earlyRuns.add(result.tally().copiedLocally(), Duration.ofNanos(ticker.nanos() - attemptBegun));
             }
         }
 

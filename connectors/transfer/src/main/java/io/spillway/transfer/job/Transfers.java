@@ -51,7 +51,8 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
                 new ImportLocks(request, bucket.defaultRetention(), clock));
         return switch (request.route()) {
             case Route.FromFolder(Folder folder) ->
-                new FolderImport(request, folder, sources, bucket, writer, forecast, throttle);
+                new FolderImport(request, folder, sources, bucket, writer, forecast, throttle,
+                        tiering.directTargets());
             case Route.ToFolder(Folder folder) -> new FolderExport(request, folder, destinations, bucket, throttle);
             case Route.FromS3 s3 ->
                 new S3Import(request, new S3Source(s3, credentials, throttle), bucket, writer, forecast, throttle);

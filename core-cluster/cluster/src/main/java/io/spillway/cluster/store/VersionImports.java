@@ -27,6 +27,7 @@ import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.SourceHistory;
+import io.spillway.cluster.api.transition.DirectPack;
 import io.spillway.cluster.chunk.ChunkDescription.Provenance;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
@@ -44,7 +45,7 @@ import io.spillway.cluster.placement.StoragePolicies;
 /** Writes versions that keep the history of another system, singly or by the batch. */
 final class VersionImports implements ObjectImports {
     /** Clients of the bucket wait while a command is applied. */
-    private static final int MAX_OBJECTS_PER_COMMAND = 256;
+    static final int MAX_OBJECTS_PER_COMMAND = 256;
 
     private final LocalNode node;
     private final Directory directory;
@@ -125,6 +126,13 @@ final class VersionImports implements ObjectImports {
     @Override
     public Batch beginBatch(RequestContext context, ContainerName container) throws ObjectStoreException {
         return new OpenBatch(context, access.enter(context, Action.WRITE_OBJECT, container, ""));
+    }
+
+    @Override
+    public Batch beginPack(RequestContext context, ContainerName container, DirectPack pack)
+            throws ObjectStoreException {
+        return new PackedBatch(node, encryption, context, access.enter(context, Action.WRITE_OBJECT, container, ""),
+                pack, this::importable);
     }
 
     private final class OpenBatch implements Batch {

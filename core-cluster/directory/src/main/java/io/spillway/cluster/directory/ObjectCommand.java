@@ -18,6 +18,8 @@ import io.spillway.cluster.api.object.ObjectLock.Bypass;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.DirectPack;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.ContainerRows.UploadHead;
 
@@ -164,6 +166,31 @@ public sealed interface ObjectCommand extends ContainerCommand {
             return FormatLevel.V26;
         }
     }
+
+    /**
+     * Creates objects whose only copy is in a verified pack, and refuses those whose keys exist. Answers
+     * {@link Outcome.Each}. Several commands may share a pack.
+     *
+     * @param filled the bytes of the pack's entries, up to the last one of this command
+     */
+    record ImportPack(ContainerRef container, DirectPack.Receipt pack, long filled, List<PackedObject> objects,
+            Graces graces) implements ObjectCommand {
+        public ImportPack {
+            objects = List.copyOf(objects);
+            if (objects.stream().map(object -> object.head().key()).distinct().count() < objects.size()) {
+                throw new IllegalArgumentException("a pack needs distinct keys");
+            }
+        }
+
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V26;
+        }
+    }
+
+    /** A version that is one metachunk, and its position in a pack. */
+    record PackedObject(VersionId version, ObjectHead head, BlockCrcs blocks, PackEntry entry, Instant modified,
+            Optional<Instant> lastRead) {}
 
     /**
      * Replaces the current null version by its encrypted copy, which keeps its times. Refused if anything about the version has

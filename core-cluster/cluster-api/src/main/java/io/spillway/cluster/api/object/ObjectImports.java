@@ -8,6 +8,7 @@ import java.util.Set;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.transition.DirectPack;
 
 /**
  * Writes that keep the history of another system. Versions of a key are ordered by their arrival, whatever their times, so the
@@ -31,6 +32,12 @@ public interface ObjectImports {
 
     /** Begins a batch of small objects. The caller must be allowed to write every key of the bucket. */
     Batch beginBatch(RequestContext context, ContainerName container) throws ObjectStoreException;
+
+    /**
+     * Begins a batch whose objects are stored only in a pack, which needs format level 26. It takes only new keys
+     * without locks or parts, from sources that know their length and announce no checksum.
+     */
+    Batch beginPack(RequestContext context, ContainerName container, DirectPack pack) throws ObjectStoreException;
 
     /**
      * Imports objects with distinct keys, which share their syncs and log commands. Each has its own condition, and is

@@ -29,7 +29,9 @@ import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.DirectPack;
 import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.Command;
 import io.spillway.cluster.directory.ContainerCommand;
@@ -53,6 +55,7 @@ final class CommitCodec {
     private static final byte RECALLS = 8;
     /** The format of {@link Outcome.Each}, which a bucket's file keeps for an hour. */
     static final byte EACH = 9;
+    private static final byte PACK = 10;
     /** The condition of most imports is encoded once. */
     private static final byte[] IF_ABSENT = Cbor.encode(WriteCondition.IF_ABSENT, WriteCondition.class);
     /** Bytes of a usual one without its inline bytes; more are found room for. */
@@ -81,6 +84,8 @@ final class CommitCodec {
             case TieringCommand.CommitRecalls batch -> Optional.of(encode(operation, RECALLS,
                     batch.versions().stream().mapToInt(version -> size(List.of(version.metachunk()))).sum(), batch,
                     CommitCodec::writeRecalls));
+            case ObjectCommand.ImportPack pack ->
+                Optional.of(encode(operation, PACK, USUAL * pack.objects().size(), pack, CommitCodec::writePack));
             case Command _ -> Optional.empty();
         };
     }
@@ -119,7 +124,7 @@ final class CommitCodec {
     }
 
     static boolean decodes(byte format) {
-        return format == FORMAT || format == IMPORTS || format == RECALLS;
+        return format == FORMAT || format == IMPORTS || format == RECALLS || format == PACK;
     }
 
     static Operation decode(byte[] bytes, int offset) {
@@ -132,6 +137,7 @@ final class CommitCodec {
             var container = new ContainerRef(readId(in, 32));
             Command command = switch (bytes[offset]) {
                 case IMPORTS -> readImports(in, container);
+                case PACK -> readPack(in, container);
                 case RECALLS -> readRecalls(in, container);
                 default -> readCommit(in, container);
             };
@@ -204,6 +210,30 @@ final class CommitCodec {
     private static Command readImports(DataInputStream in, ContainerRef container) throws IOException {
         return new ObjectCommand.ImportObjects(container, readList(in, _ -> new ObjectCommand.ImportObject(
                 readCommit(in, container), readInstant(in), readOptional(in, CommitCodec::readInstant))));
+    }
+
+    private static void writePack(DataOutputStream out, ObjectCommand.ImportPack pack) throws IOException {
+        writeBytes(out, Cbor.encode(pack.pack()));
+        out.writeLong(pack.filled());
+        writeList(out, pack.objects(), (_, object) -> {
+            out.write(HEX.parseHex(object.version().value()));
+            writeHead(out, object.head());
+            writeBytes(out, object.blocks().bytes());
+            out.writeLong(object.entry().offset());
+            out.writeLong(object.entry().length());
+            writeInstant(out, object.modified());
+            writeOptional(out, object.lastRead(), CommitCodec::writeInstant);
+        });
+        out.writeLong(pack.graces().remote().toMillis());
+    }
+
+    private static Command readPack(DataInputStream in, ContainerRef container) throws IOException {
+        return new ObjectCommand.ImportPack(container, Cbor.decode(readBytes(in), DirectPack.Receipt.class),
+                in.readLong(),
+                readList(in, _ -> new ObjectCommand.PackedObject(new VersionId(readId(in, 16)), readHead(in),
+                        new BlockCrcs(readBytes(in)), new PackEntry(in.readLong(), in.readLong()), readInstant(in),
+                        readOptional(in, CommitCodec::readInstant))),
+                new Graces(Duration.ofMillis(in.readLong())));
     }
 
     private static void writeRecalls(DataOutputStream out, TieringCommand.CommitRecalls batch) throws IOException {

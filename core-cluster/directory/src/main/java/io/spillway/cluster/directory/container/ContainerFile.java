@@ -144,7 +144,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         return command instanceof PlanIntents || command instanceof CommitPack || command instanceof ReleaseIntents
                 || command instanceof Repack || command instanceof HistoryCommand.RollBack
                 || command instanceof TieringCommand.CommitRecalls || command instanceof ObjectCommand.ImportObjects
-                || command instanceof UpkeepCommand.SettleGarbage;
+                || command instanceof ObjectCommand.ImportPack || command instanceof UpkeepCommand.SettleGarbage;
     }
 
     /** The outcomes, encoded, in the operations' order, with the bucket's pending work and usage afterwards. */

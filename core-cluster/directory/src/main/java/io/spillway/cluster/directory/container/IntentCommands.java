@@ -89,17 +89,11 @@ final class IntentCommands {
      * part of a pack makes it known, or joins the parts before it; the bytes of the others are dead until theirs comes.
      */
     static Outcome commit(Transaction tx, CommitPack command) {
-        Optional<GarbageNote> expected = GarbageTable.expected(tx, command.expected(), command.remote().key());
-        Optional<PackTable.Stored> known = expected.isPresent()
-                ? Optional.empty()
-                // One that nobody needs may be gone from its target.
-                : PackTable.find(tx.file(), command.remote()).filter(pack -> pack.versions() > 0);
-        if (expected.isEmpty() && known.isEmpty()) {
+        PackCommit pack = PackCommit.begin(tx, command.expected(), command.remote()).orElse(null);
+        if (pack == null) {
             return new Outcome.Taken(List.of(), tx.instant());
         }
-        long pack = known.map(PackTable.Stored::id).orElseGet(() -> PackTable.next(tx.file()));
         List<IntentId> taken = new ArrayList<>();
-        Share live = Share.NONE;
         try (var intents = new IntentTable.Writer(tx)) {
             var rows = BatchRows.ofIntents(tx, intents, command.intents());
             for (int i = 0; i < command.intents().size(); i++) {
@@ -109,24 +103,18 @@ final class IntentCommands {
                 Optional<VersionRow> version = intent.flatMap(found -> rows.takeVersion(found.generation()));
                 if (version.isPresent() && version.get().value().metachunks() == 1) {
                     Relocation.Tiered tiered = Relocation.toTarget(by(tx, intent.get()), version.get(),
-                            rows.takeMetachunks(version.get()), pack,
+                            rows.takeMetachunks(version.get()), pack.id(),
                             List.of(command.places().get(i)), (Movement.Tier) intent.get().movement());
                     intents.commit(stored.orElseThrow(),
                             at(intent.get(), new Committed(command.remote(), command.evidence(),
                                     command.releaseDue(), tiered.former())),
                             tiered.change());
                     taken.add(intent.get().id());
-                    live = live.plus(new Share(1, command.places().get(i).length()));
+                    pack.addVersion(command.places().get(i));
                 }
             }
         }
-        if (known.isPresent()) {
-            PackTable.grow(tx, known.get(), live, command.entries(), command.filled());
-        } else if (!taken.isEmpty()) {
-            PackTable.insert(tx, pack, command.remote(), command.evidence(), live, command.filled(),
-                    Optional.of(command.deadUntil()).filter(_ -> taken.size() < command.entries()));
-            GarbageTable.forget(tx, expected.get().id());
-        }
+        pack.store(command.evidence(), command.entries(), command.filled(), command.deadUntil());
         return new Outcome.Taken(taken, tx.instant());
     }
 

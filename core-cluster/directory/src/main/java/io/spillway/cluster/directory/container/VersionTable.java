@@ -27,6 +27,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.ObjectVersion;
@@ -235,6 +236,12 @@ final class VersionTable {
 
     static VersionRow insert(Transaction tx, byte[] version, ObjectHead head, byte[] digest, int metachunks,
             Optional<Instant> lastRead) {
+        return insert(tx, version, head, digest, metachunks, lastRead, Optional.empty());
+    }
+
+    /** @param tier the target of a version that has no local copy */
+    static VersionRow insert(Transaction tx, byte[] version, ObjectHead head, byte[] digest, int metachunks,
+            Optional<Instant> lastRead, Optional<Movement.Tier> tier) {
         VersionLock lock = VersionLock.ofNew(tx, head.lock());
         int attributes = storeExtras(tx, version,
                 new Extras(head.attributes(), head.checksums(), head.partSizes()));
@@ -245,7 +252,10 @@ final class VersionTable {
                 : tx.now();
         VersionRow row = new VersionRow(head.key().utf8(), version, head.size(), date, null, null, touched,
                 new Value(head.etag(), head.storagePolicy().value(), digest, metachunks, tx.stamp(),
-                        tx.header().versioning == Versioning.ENABLED, date, attributes, Placement.LOCAL, null, null,
+                        tx.header().versioning == Versioning.ENABLED, date, attributes,
+                        tier.isPresent() ? Placement.REMOTE : Placement.LOCAL,
+                        tier.map(Movement.Tier::target).orElse(null),
+                        tier.map(Movement.Tier::storageClass).orElse(null),
                         lock, head.tags()),
                 Shelf.CURRENT);
         if (lastRead.isPresent()) {

@@ -87,6 +87,39 @@ class BatchCommandsTest {
         assertThat(within(320, () -> bucket.recall(fetched))).hasSize(1024);
     }
 
+    @Test
+    void anImportedPackLeavesThePointersOfAMoveInFewStatements() {
+        try (var moved = new BatchedBucket(folder.resolve("moved.db"), FormatLevel.V26)) {
+            List<CommitObject> objects = moved.tiered("a", 1024);
+            within(130, () -> bucket.apply(bucket.pack(objects, "a")));
+
+            assertThat(locations(bucket.file, objects)).isEqualTo(locations(moved.file, objects));
+            for (String table : List.of("pack", "garbage", "body")) {
+                assertThat(rows(bucket, table)).as(table).isEqualTo(rows(moved, table));
+            }
+        }
+    }
+
+    @Test
+    void anImportedPackDoesNotReplaceWhatAClientWroteDuringItsUpload() {
+        var pack = bucket.pack(bucket.objects("a", 2), "pack");
+        bucket.importAll(bucket.objects("a", 1));
+
+        assertThat(((Outcome.Each) bucket.apply(pack)).outcomes()).hasExactlyElementsOfTypes(Outcome.Refused.class,
+                Outcome.Written.class);
+        assertThat(texts(bucket, "SELECT versions||' '||live||' '||filled FROM pack WHERE worn IS NOT NULL"))
+                .containsExactly("1 100 200");
+    }
+
+    @Test
+    void aPackThatTheCollectorMayHaveDeletedImportsNothing() {
+        var pack = bucket.pack(bucket.objects("a", 2), "pack");
+        bucket.time = NOW.plusSeconds(61);
+
+        assertThat(bucket.apply(pack)).isInstanceOf(Outcome.Refused.class);
+        assertThat(rows(bucket, "version")).isEmpty();
+    }
+
     private static <T> T within(long statements, Supplier<T> step) {
         long before = DirectoryCounters.statements();
         T result = step.get();

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.transition.DirectPack;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -104,11 +105,28 @@ final class BatchedBucket implements AutoCloseable {
                 "%08x".formatted(key.hashCode()));
     }
 
-    List<IntentId> commit(List<IntentId> intents, String pack) {
+    private long expect(String pack) {
         var attempt = new TransitionState.Attempt(1, new Epoch(1, new NodeId(new UUID(1, 2))), "vault", pack);
         var note = (Outcome.Drawn) apply(
                 new TieringCommand.ExpectPack(REF, "cold", "f1", attempt, NOW.plusSeconds(60)));
-        return taken(new TieringCommand.CommitPack(REF, note.number(), remote(pack), EVIDENCE, NOW, intents.size(),
+        return note.number();
+    }
+
+    /** Announces a pack with these objects, and returns the command that imports it. */
+    ObjectCommand.ImportPack pack(List<CommitObject> objects, String pack) {
+        var receipt = new DirectPack.Receipt(expect(pack), remote(pack), EVIDENCE, objects.size(), NOW,
+                new Cause.ByRequest("test", NOW), "COLD");
+        return new ObjectCommand.ImportPack(REF, receipt, (long) objects.size() * SIZE,
+                IntStream.range(0, objects.size())
+                        .mapToObj(i -> new ObjectCommand.PackedObject(objects.get(i).version(), objects.get(i).head(),
+                                objects.get(i).metachunks().getFirst().blocks(), new PackEntry((long) i * SIZE, SIZE),
+                                Instant.EPOCH, Optional.of(NOW)))
+                        .toList(),
+                Writes.GRACES);
+    }
+
+    List<IntentId> commit(List<IntentId> intents, String pack) {
+        return taken(new TieringCommand.CommitPack(REF, expect(pack), remote(pack), EVIDENCE, NOW, intents.size(),
                 (long) intents.size() * SIZE, NOW, intents,
                 LongStream.range(0, intents.size()).mapToObj(i -> new PackEntry(i * SIZE, SIZE)).toList()));
     }

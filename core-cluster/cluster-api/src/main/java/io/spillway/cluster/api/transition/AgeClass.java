@@ -1,4 +1,4 @@
-package io.spillway.tier.journal;
+package io.spillway.cluster.api.transition;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +24,7 @@ public final class AgeClass {
     }
 
     /** Puts a class into an ID, which keeps its time and 64 random bits. */
-    static String tag(String id, int ageClass) {
+    public static String tag(String id, int ageClass) {
         return id.substring(0, TAG_OFFSET) + TAG + Character.forDigit(ageClass, COUNT);
     }
 

@@ -1,0 +1,75 @@
+package io.spillway.appliance.transfer;
+
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.Candidates;
+import io.spillway.cluster.api.transition.DirectPack;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.tier.move.DirectUploads;
+import io.spillway.tiering.policy.PolicyRegistry;
+import io.spillway.tiering.policy.PolicyScheduler;
+import io.spillway.tiering.status.MeteredTransitions;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest;
+import io.spillway.transfer.bucket.DirectTargets;
+
+/** Lets an import write straight into packs while the state of the appliance allows it. */
+public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs, DirectUploads uploads,
+        Directory directory, RegistryDirectory registry, MeteredTransitions counters,
+        Clock clock) implements DirectTargets {
+    @Override
+    public Optional<PackSize> packSize(TransferRequest request, PolicyVersion policy, Tally.Effect move) {
+        return move.target().filter(_ -> isAllowed(request, policy)).flatMap(uploads::limits)
+                .map(limits -> new PackSize(limits.bytes(), limits.objects()));
+    }
+
+    @Override
+    public Optional<DirectPack> open(TransferRequest request, PolicyVersion policy, Tally.Effect move, long bytes) {
+        var cause = new Intent.Cause.ByRule(move.policy(), policy.number(), move.rule(),
+                clock.instant().truncatedTo(ChronoUnit.MILLIS));
+        return directory.findContainer(request.bucket()).filter(_ -> isAllowed(request, policy))
+                .flatMap(bucket -> uploads.open(
+                        new Candidates.ContainerEntry(bucket.ref(), bucket.account(), bucket.name()),
+                        move.target().orElseThrow(), bytes, cause, () -> isAllowed(request, policy)));
+    }
+
+    /** A second site would have to download each object from the target again, and the provider bills that. */
+    private boolean isAllowed(TransferRequest request, PolicyVersion policy) {
+        Instant now = clock.instant();
+        return directory.levels().current().isAtLeast(FormatLevel.V26) && registry.sites().isEmpty()
+                && policies.governing(request.account().value(), request.bucket().value())
+                        .filter(current -> current.number() == policy.number()
+                                && current.policy().name().equals(policy.policy().name()))
+                        .isPresent()
+                && runs.next(policy.policy().name()).isPresent() && !policy.policy().window().opens(now).isAfter(now);
+    }
+
+    @Override
+    public void count(Tally.Effect move, Tally.Amount committed) {
+        counters.countImported(move.policy(), move.target().orElseThrow(), committed.objects(), committed.bytes());
+    }
+
+    @Override
+    public void backUp(ContainerName bucket, String target) throws TransferException, ObjectStoreException {
+        try {
+            uploads.backUp(directory.findContainer(bucket)
+                    .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket)).ref(), target);
+        } catch (CloudException | IOException e) {
+            throw new TransferException.Unreachable(
+                    "the files are copied, but their metadata is not backed up to target "
+                            + target + " yet (" + e.getMessage() + "); keep the source, and see: spillway target list");
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.spillway.transfer.bucket;
+
+import java.util.Optional;
+
+import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.transition.DirectPack;
+import io.spillway.policy.Policy.PolicyVersion;
+import io.spillway.transfer.Tally;
+import io.spillway.transfer.TransferException;
+import io.spillway.transfer.TransferRequest;
+
+/** What an import needs from the tiering engine to write files straight into packs. */
+public interface DirectTargets {
+    /** Returns the size of a pack, or nothing if files for this rule must be stored locally first. */
+    Optional<PackSize> packSize(TransferRequest request, PolicyVersion policy, Tally.Effect move);
+
+    /** Begins a pack for at most this many stored bytes, unless the policy or the target forbids that by now. */
+    Optional<DirectPack> open(TransferRequest request, PolicyVersion policy, Tally.Effect move, long bytes);
+
+    /** Adds committed objects to the statistics of moves. */
+    void count(Tally.Effect move, Tally.Amount committed);
+
+    /** Returns when the target holds a backup of the bucket's metadata as it is now. */
+    void backUp(ContainerName bucket, String target) throws TransferException, ObjectStoreException;
+
+    record PackSize(long bytes, int objects) {}
+}
