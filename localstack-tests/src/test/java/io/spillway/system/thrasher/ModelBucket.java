@@ -1,6 +1,7 @@
 package io.spillway.system.thrasher;
 
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -163,13 +164,28 @@ final class ModelBucket {
 
     /** Imports two files that are old, but in use. The second is inline. The bucket must have no settings. */
     void importFiles(Site site, String key, byte[] body) throws Exception {
+        importFiles(site, key, body, 0);
+    }
+
+    /** @param fillers further files, which are deleted after the import */
+    void importFiles(Site site, String key, byte[] body, int fillers) throws Exception {
         Path share = Files.createTempDirectory(site.nodes.getFirst().data.getParent(), "share");
         var files = List.of(Map.entry(key, body), Map.entry(key + "-head", Arrays.copyOf(body, 100)));
         for (var file : files) {
             Files.setLastModifiedTime(Files.write(share.resolve(file.getKey()), file.getValue()),
                     FileTime.from(Instant.now().minus(Duration.ofDays(400))));
         }
+        StringBuilder deletes = new StringBuilder();
+        for (int i = 0; i < fillers; i++) {
+            Files.setLastModifiedTime(Files.writeString(share.resolve("filler-" + i), "filler"),
+                    Files.getLastModifiedTime(share.resolve(key)));
+            deletes.append("<Object><Key>filler-").append(i).append("</Key></Object>");
+        }
         site.run(tenant.namespace, "import --yes --wait --limit 2m", share, name);
+        if (fillers > 0) {
+            tenant.client.change(site, "POST", name + "?delete",
+                    ("<Delete>" + deletes + "</Delete>").getBytes(StandardCharsets.UTF_8), Map.of());
+        }
         for (var file : files) {
             String etag = HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(file.getValue()));
             object(file.getKey()).acknowledge(

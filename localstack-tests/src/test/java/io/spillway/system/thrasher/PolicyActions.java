@@ -14,7 +14,8 @@ final class PolicyActions {
     static final List<Action> ALL = List.of(
             new Action("capacity-policy", 2, PolicyActions::isThisBuild, PolicyActions::freeSpace),
             new Action("policy-rollback", 2, PolicyActions::isThisBuild, PolicyActions::rollBack),
-            new Action("retain", 2, on -> isThisBuild(on) && on.has(Feature.LOCKS), PolicyActions::retain));
+            new Action("direct-import", 1, on -> isThisBuild(on) && on.isUpgraded(), PolicyActions::importDirectly),
+new Action("retain", 2, on -> isThisBuild(on) && on.has(Feature.LOCKS), PolicyActions::retain));
 
     private static final String COLD = ModelBucket.COLD + "object";
     private static final String HOT = "hot/object";
@@ -35,6 +36,13 @@ final class PolicyActions {
         run(on, bucket);
         assertThat(isTiered(on, bucket, COLD)).as("the held object is tiered").isFalse();
         bucket.objects.get(HOT).tiered = true;
+    }
+
+    /** The files go straight into a pack, unless a site is paired. Most are then deleted, which leaves it sparse. */
+    private static void importDirectly(Deployment on) throws Exception {
+        ModelBucket bucket = filled(on, "direct");
+        expect(on, bucket, apply(on, bucket, bucket.tenant.account, "when: object.age > days(365), then: { tier: t0 }"));
+        bucket.importFiles(on.primary, "file", ClientActions.body(on.random), 1000);
     }
 
     /** The second version tiers too much, and only that comes back. */

@@ -60,6 +60,7 @@ import io.spillway.tier.journal.PlanNotices;
 import io.spillway.tier.move.Admission;
 import io.spillway.tier.move.Attempts;
 import io.spillway.tier.move.Committer;
+import io.spillway.tier.move.DirectUploads;
 import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.move.RecallWriter;
 import io.spillway.tier.move.SourceReader;
@@ -134,6 +135,7 @@ public final class TieringEngine implements AutoCloseable {
     private final GroupEngines engines;
     private final GroupRuns runs;
     private final Protector protector;
+    private final DirectUploads directUploads;
     private final Semaphore wake = new Semaphore(0);
     private final AtomicReference<Optional<Epoch>> epoch = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
@@ -244,6 +246,7 @@ public final class TieringEngine implements AutoCloseable {
                 settings.parallelMoves(), tools.movers(), wake::release);
         engines = new GroupEngines(ports, alarms, breaker, journal, backups, relief, watch, restores, jobs, notices,
                 transitions, wake::release);
+        directUploads = new DirectUploads(moves, backups, ports.targets());
         protector = new Protector(new ProtectionPorts(directory.history(), directory.queue(), directory.candidates(),
                 ports.led().candidates(), directory.transitions(), directory.backups(), directory.texts(),
                 directory.levels(),
@@ -277,7 +280,8 @@ public final class TieringEngine implements AutoCloseable {
                         onLeader(protector.copies()::look).onlyIf(this::isOurTurn)),
                 PeriodicTask.of("tiering-copies", interval, onLeader(copies::lookAgain)),
                 PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.EVERY, this::backUpMovedChunks),
-                PeriodicTask.diskBound("tiering-merges", PackMerges.EVERY, onLeader(merges::look)),
+                PeriodicTask.diskBound("tiering-imported-packs", BackupsAfterMoves.EVERY, directUploads::backUpPending),
+PeriodicTask.diskBound("tiering-merges", PackMerges.EVERY, onLeader(merges::look)),
                 PeriodicTask.of("tiering-locks", interval, onLeader(locks::look)),
                 PeriodicTask.of("tiering-retention", interval, onLeader(retention::look)));
         tasks.forEach(PeriodicTask::startNow);
@@ -576,6 +580,10 @@ public final class TieringEngine implements AutoCloseable {
 
     public Claims claims() {
         return claims;
+    }
+
+    public DirectUploads directUploads() {
+        return directUploads;
     }
 
     public Protector protector() {

@@ -43,9 +43,10 @@ final class PackWriter implements SourceReader.Sink, AutoCloseable {
     }
 
     /** @param worthCompressing whether the object was stored plain for its first block, although later ones shrink */
-    private record Encoded(long stored, ByteBuffer crcs, boolean worthCompressing) {
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Encoded(long stored, byte[] crcs, boolean worthCompressing) {
         String digest() {
-            return HexFormat.of().formatHex(Digests.sha256().digest(crcs.array()));
+            return HexFormat.of().formatHex(Digests.sha256().digest(crcs));
         }
     }
 
@@ -67,7 +68,7 @@ final class PackWriter implements SourceReader.Sink, AutoCloseable {
             throw new IOException("the object has to be read again");
         }
         addEntry(identify.apply(encoded.digest()), encoded);
-        return encoded.crcs.array();
+        return encoded.crcs;
     }
 
     private void addEntry(PackIdentity identity, Encoded encoded) {
@@ -109,7 +110,7 @@ final class PackWriter implements SourceReader.Sink, AutoCloseable {
         if (compressed) {
             buffer.write(table.flip(), length);
         }
-        return new Encoded(compressed ? end : size, crcs, !compressed && BlockCompressor.pays(size, end));
+        return new Encoded(compressed ? end : size, crcs.array(), !compressed && BlockCompressor.pays(size, end));
     }
 
     private boolean mayShrink(int size) {
