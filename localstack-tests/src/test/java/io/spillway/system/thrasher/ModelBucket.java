@@ -183,7 +183,7 @@ final class ModelBucket {
         }
         site.run(tenant.namespace, "import --yes --wait --limit 2m", share, name);
         if (fillers > 0) {
-            tenant.client.change(site, "POST", name + "?delete",
+            tenant.client.change(site, "POST", "/" + name + "?delete",
                     ("<Delete>" + deletes + "</Delete>").getBytes(StandardCharsets.UTF_8), Map.of());
         }
         for (var file : files) {

@@ -131,8 +131,10 @@ class DirectImportIT {
                 home.resolve("safe"), "--master-key", launch.data().resolve("master.key"), "--yes");
         assertThat(restore.code()).as(restore.out() + restore.err()).isEqualTo(4);
         try (RunningAppliance _ = EmbeddedAppliance.start(Launch.on(restored.data()))) {
-            assertThat(objects(restored.ask("import", share, "killed", "--wait"), "/progress/copied"))
-                    .as("the two local files with data").isEqualTo(2);
+            // The backup holds the unfinished job, whose comparison now finds what the lost disks held.
+            restored.run("transfers", "show", id, "--wait");
+            assertThat(objects(restored.ask("import", share, "killed", "--wait"), "/progress/unchanged"))
+                    .isGreaterThanOrEqualTo(DUE + 1);
             assertExportEqualsShare(restored, "killed");
         }
     }

@@ -69,7 +69,6 @@ public final class DirectUploads {
 
     /** Backs up the metadata that points to imported packs. A target that was removed holds none of them. */
     public void backUp(ContainerRef bucket, String name) throws ObjectStoreException, CloudException, IOException {
-        pending.remove(new PendingBackup(bucket, name));
         if (targets.names().containsAll(TargetRecords.members(name))) {
             Target target = targets.find(name).orElseThrow(() -> new IOException("the target cannot be opened"));
             Backup _ = backups.backUp(bucket, target);
@@ -77,10 +76,14 @@ public final class DirectUploads {
         }
     }
 
-    /** Backs up the buckets of imports that are still running, paused or cancelled. */
+    /**
+     * Backs up the buckets of imports that are still running, paused or cancelled. For a finished import this records
+     * the job's end, so that a restored node does not resume it.
+     */
     public void backUpPending() throws ObjectStoreException {
         for (PendingBackup backup : List.copyOf(pending)) {
             try {
+                pending.remove(backup);
                 backUp(backup.bucket, backup.target);
             } catch (ObjectStoreException | CloudException | IOException e) {
                 if (pipeline.reader().versions().candidates().container(backup.bucket).isPresent()) {
