@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. docs/operations/troubleshooting.md gives the cause and remedy of each.
+# Alert rules for Prometheus. docs/reference/alarms.md gives the cause and remedy of each.
 groups:
   - name: spillway
     rules:
