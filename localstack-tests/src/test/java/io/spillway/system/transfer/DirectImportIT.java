@@ -53,7 +53,7 @@ class DirectImportIT {
         oldFile(share, "shrinks-late", 300_000);
         sh(share,
                 "seq 200000 | tee text >> shrinks-late; ln -s text link; touch -h -d 2015-01-01 text link shrinks-late;"
-                        + " echo new > young");
+                        + " seq 9000 > young");
         launch = Launch.on(home.resolve("data"));
         operator = new Operator(launch.data());
         connect();
@@ -126,6 +126,8 @@ class DirectImportIT {
         assertThat(objects(operator.ask("transfers", "show", id, "--wait"), "/progress/copied")).isEqualTo(DUE + 3);
         assertThat(s3.listObjectVersionsPaginator(request -> request.bucket("killed")).versions()).hasSize(DUE + 3);
         assertThat(localKeys("killed")).containsExactly("empty", "shrinks-late", "young");
+        Poll.awaitThat("the move of the file that no pack took", Operator.SOON,
+                () -> operator.run("object", "explain", "killed/shrinks-late").out().contains(".pack"));
         Operator restored = new Operator(out.resolve("restored"));
         CommandProcess restore = restored.run("restore", "--from", "safe", "--type", "directory", "--path",
                 home.resolve("safe"), "--master-key", launch.data().resolve("master.key"), "--yes");

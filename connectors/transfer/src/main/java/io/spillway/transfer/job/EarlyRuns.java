@@ -48,8 +48,9 @@ final class EarlyRuns {
     }
 
     /** Moves the rest at the end of the copy. A small import leaves everything to the schedule. */
-    void finish() {
-        if (lastRun.isPresent() && arrived.objects() > 0) {
+    void finish(Tally copy) {
+        boolean hasMoved = lastRun.isPresent() || !copy.effects().isEmpty();
+        if (hasMoved && arrived.objects() > 0) {
             policies.forEach(run);
         }
     }

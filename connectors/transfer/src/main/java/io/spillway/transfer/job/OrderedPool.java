@@ -97,14 +97,19 @@ final class OrderedPool implements AutoCloseable {
         } catch (TimeoutException _) {
             return Optional.empty();
         } catch (ExecutionException e) {
-            switch (e.getCause()) {
-                case TransferException failure -> throw failure;
-                case ObjectStoreException failure -> throw failure;
-                case CancellationException stopped -> throw stopped;
-                case null, default ->
-                    throw new IllegalStateException("the transfer of " + oldest.name() + " failed", e);
-            }
+            throw rethrow(e, "the transfer of " + oldest.name());
         }
+    }
+
+    /** Throws the checked exception of a worker, or returns an unchecked one for the caller to throw. */
+    static RuntimeException rethrow(ExecutionException e, String subject)
+            throws TransferException, ObjectStoreException {
+        return switch (e.getCause()) {
+            case TransferException failure -> throw failure;
+            case ObjectStoreException failure -> throw failure;
+            case CancellationException stopped -> stopped;
+            case null, default -> new IllegalStateException(subject + " failed", e);
+        };
     }
 
     /** Starts no further item, and waits for those that are running. */

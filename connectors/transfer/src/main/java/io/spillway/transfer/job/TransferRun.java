@@ -6,6 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 import io.spillway.cluster.api.job.JobRun;
@@ -110,13 +113,12 @@ final class TransferRun {
             transfer.prepare();
             meter(job).expect(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED).bytes());
             pass(transfer, this::copy);
-            earlyRuns.finish();
-            backUpDirectPacks();
+            earlyRuns.finish(progress.of(Phase.COPY));
             meter(job).expect(0);
             progress = progress.begin(Phase.COMPARE);
             checkpoint();
         }
-        pass(transfer, Item::compare);
+        compareAndBackUp(transfer);
         Tally compared = new Tally().addAll(progress.of(Phase.COMPARE));
         transfer.conclude(compared);
         run.checkpoint(now -> now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0)).in(JobState.DONE));
@@ -125,10 +127,20 @@ final class TransferRun {
     }
 
     /** Objects that went straight into packs survive the loss of this site only once a backup names them. */
-    private void backUpDirectPacks() throws TransferException, ObjectStoreException {
-        for (String target : progress.of(Phase.COPY).effects().keySet().stream()
-                .flatMap(move -> move.target().stream()).distinct().toList()) {
-            transfers.tiering().directTargets().backUp(job.request().bucket(), target);
+    private void compareAndBackUp(Transfer transfer)
+            throws TransferException, ObjectStoreException, InterruptedException {
+        try (var thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("import-backup").factory())) {
+            List<Future<String>> backups = progress.of(Phase.COPY).effects().keySet().stream()
+                    .flatMap(move -> move.target().stream()).distinct().map(target -> thread.submit(() -> {
+                        transfers.tiering().directTargets().backUp(job.request().bucket(), target);
+                        return target;
+                    })).toList();
+            pass(transfer, Item::compare);
+            for (Future<String> backup : backups) {
+                LOG.info("transfer {} has backed up its bucket to target {}", job.id(), backup.get());
+            }
+        } catch (ExecutionException e) {
+            throw OrderedPool.rethrow(e, "the backup");
         }
     }
 
@@ -235,6 +247,12 @@ final class TransferRun {
             }
         }
 
+        /** A file that is read twice passes the throttle twice, but progress must not exceed the plan. */
+        private long bytesInFlight() {
+            long left = progress.of(Phase.PLAN).get(Tally.Count.TOTAL).bytes() - tally.get(Tally.Count.TOTAL).bytes();
+            return Math.max(0, Math.min(left, throttle.passed() - counted));
+        }
+
         void publish() {
             long now = ticker.nanos();
             boolean advanced = !cursor.equals(progress.cursor());
@@ -242,7 +260,7 @@ final class TransferRun {
                 run.continues(advanced);
             }
             progress = progress.at(cursor, tally, Duration.ofNanos(now - published),
-                    progress.phase() == Phase.COPY ? Math.max(0, throttle.passed() - counted) : 0);
+                    progress.phase() == Phase.COPY ? bytesInFlight() : 0);
             passed = throttle.passed();
             published = now;
             run.report(shown -> shown.with(progress));

@@ -29,7 +29,7 @@ class EarlyRunsTest {
 
     @Test
     void aSmallImportLeavesItsObjectsToTheSchedule() {
-        copy(9, EarlyRuns.MIN_BYTES / 10).finish();
+        copy(9, EarlyRuns.MIN_BYTES / 10).finish(new Tally());
 
         assertThat(runs).isEmpty();
     }
@@ -40,7 +40,7 @@ class EarlyRunsTest {
         assertThat(runs).containsOnly("archive").hasSizeBetween(20, 30);
         runs.clear();
 
-        early.finish();
+        early.finish(new Tally());
 
         assertThat(runs).hasSize(1);
     }
