@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,6 +43,8 @@ final class OddSource implements AutoCloseable {
         volatile Supplier<String> body;
         volatile String etag;
         volatile int status = 200;
+        /** A GET waits for this. */
+        volatile CompletableFuture<Void> download = CompletableFuture.completedFuture(null);
         /** The parameter of the listing that leaves it out, unless it is asked for by name. */
         volatile String omittedBy = "none";
         volatile boolean listedByName = true;
@@ -116,6 +119,9 @@ final class OddSource implements AutoCloseable {
     }
 
     private void serve(HttpExchange exchange, Version version) throws IOException {
+        if (exchange.getRequestMethod().equals("GET")) {
+            version.download.join();
+        }
         String condition = exchange.getRequestHeaders().getFirst("If-Match");
         if (version.status != 200 && exchange.getRequestMethod().equals("GET")) {
             send(exchange, version.status, "<Error><Code>SlowDownRead</Code></Error>");

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -136,6 +137,26 @@ class SpillwaySourceIT extends S3ImportContract {
             source.versions.forEach(version -> version.status = 200);
 
             assertThat(objects(operator.ask("transfers", "show", id, "--wait"), "/report/identical")).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void anUnverifiedCopyIsStillReportedAfterAPause() throws Exception {
+        try (OddSource source = new OddSource()) {
+            source.versioned = true;
+            source.add("a", "newest");
+            var held = new CompletableFuture<Void>();
+            source.add("a", "held").download = held;
+            source.add("a", "oldest").etag = "";
+            String id = Operator.id(operator.ask(source.command("paused")));
+            operator.await(id, _ -> held.getNumberOfDependents() > 0);
+
+            operator.ask("transfers", "pause", id);
+            held.complete(null);
+            operator.ask("transfers", "resume", id);
+
+            assertThat(operator.findings(operator.ask("transfers", "show", id, "--wait")))
+                    .containsExactly("unverified a");
         }
     }
 

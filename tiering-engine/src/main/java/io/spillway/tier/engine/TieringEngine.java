@@ -281,7 +281,7 @@ public final class TieringEngine implements AutoCloseable {
                 PeriodicTask.of("tiering-copies", interval, onLeader(copies::lookAgain)),
                 PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.EVERY, this::backUpMovedChunks),
                 PeriodicTask.diskBound("tiering-imported-packs", BackupsAfterMoves.EVERY, directUploads::backUpPending),
-PeriodicTask.diskBound("tiering-merges", PackMerges.EVERY, onLeader(merges::look)),
+                PeriodicTask.diskBound("tiering-merges", PackMerges.EVERY, onLeader(merges::look)),
                 PeriodicTask.of("tiering-locks", interval, onLeader(locks::look)),
                 PeriodicTask.of("tiering-retention", interval, onLeader(retention::look)));
         tasks.forEach(PeriodicTask::startNow);

@@ -306,6 +306,11 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
         boolean changed = found.filter(writer::wrote).isPresent();
         if (found.isPresent()) {
             ObjectStat stat = found.get();
+            // The findings of a copy that this job made after its last checkpoint are lost.
+            if (changed && !SourceBody.wasSurelyVerified(version, source.head(version), stat, request.options())) {
+                tally.report(Kind.UNVERIFIED, name,
+                        version + ": the import was interrupted before it recorded a verification");
+            }
             Tags tags = tagsFor(source.tags(version), stat);
             try {
                 if (!tags.equals(stat.tags())) {

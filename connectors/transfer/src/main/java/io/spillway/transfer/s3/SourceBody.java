@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
 import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.PartsDigest;
 import io.spillway.transfer.TransferException;
@@ -69,12 +70,9 @@ final class SourceBody implements ObjectSource, AutoCloseable {
         download = new SourceDownload(source, version);
         headers = download.headers();
         claimChecksums(partSizes);
-        // AWS keeps the MD5 under SSE-S3. Other services may not.
-        boolean kms = headers.encryption().filter(method -> method.startsWith("aws:kms")).isPresent();
-        boolean doubtful = options.contains(Option.OPAQUE_ETAGS)
-                || (!kms && headers.encryption().isPresent() && !headers.isAws());
-        boolean binding = !kms && !doubtful;
-        boolean md5 = version.etag().matches("[0-9a-fA-F]{32}");
+        boolean doubtful = isEtagDoubtful(headers, options);
+        boolean binding = !usesKms(headers) && !doubtful;
+        boolean md5 = version.hasMd5Etag();
         if (md5 && binding && (headers.checksums().isEmpty() || headers.isAws())) {
             byStore.put(ChecksumAlgorithm.MD5, HexFormat.of().parseHex(version.etag()));
         } else if (byStore.isEmpty() && (md5 || !partSizes.isEmpty())) {
@@ -84,6 +82,25 @@ final class SourceBody implements ObjectSource, AutoCloseable {
         fingerprint = byStore.isEmpty() && (doubtful || options.contains(Option.CHECKSUM))
                 ? Optional.of(new PartsDigest(ChecksumAlgorithm.SHA256, List.of()))
                 : Optional.empty();
+    }
+
+    private static boolean usesKms(SourceHeaders headers) {
+        return headers.encryption().filter(method -> method.startsWith("aws:kms")).isPresent();
+    }
+
+    /** AWS keeps the MD5 under SSE-S3. Other services may not. */
+    private static boolean isEtagDoubtful(SourceHeaders headers, Set<Option> options) {
+        return options.contains(Option.OPAQUE_ETAGS)
+                || (!usesKms(headers) && headers.encryption().isPresent() && !headers.isAws());
+    }
+
+    /** Whether a copy that was written with these options would have been refused, had its bytes been wrong. */
+    static boolean wasSurelyVerified(SourceVersion version, SourceHeaders headers, ObjectStat copy,
+            Set<Option> options) {
+        boolean byChecksum = !version.etag().contains("-") && !copy.checksums().isEmpty();
+        boolean byEtag = !usesKms(headers) && !isEtagDoubtful(headers, options)
+                && (version.hasMd5Etag() || !copy.partSizes().isEmpty());
+        return byChecksum || byEtag;
     }
 
     /** A multipart object's checksum is tried both ways, since services mislabel it. */

@@ -17,7 +17,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 record SourceVersion(String key, Optional<String> id, Instant modified, long size, String etag, boolean marker,
         boolean latest, String storageClass) {
+    private static final Pattern MD5_ETAG = Pattern.compile("[0-9a-fA-F]{32}");
     private static final Pattern LEGAL_ETAG = Pattern.compile("[!#-~]{1,128}");
+
+    boolean hasMd5Etag() {
+        return MD5_ETAG.matcher(etag).matches();
+    }
 
     /** The number of parts that a multipart ETag names; 0 for any other. */
     int parts() {
