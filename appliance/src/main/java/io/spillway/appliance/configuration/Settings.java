@@ -86,7 +86,8 @@ final class Settings {
 
     private static String unknown(Setting setting) {
         Optional<String> meant = Suggestion.nearest(setting.key(), Keys.ALL.stream().map(Key::name).toList());
-        return "%s: there is no key %s%s; docs/reference/configuration.md lists all".formatted(setting.origin(), setting.key(),
+        return "%s: there is no key %s%s; docs/reference/configuration.md lists all".formatted(setting.origin(),
+                setting.key(),
                 meant.map(key -> ", did you mean " + key + "?").orElse(""));
     }
 

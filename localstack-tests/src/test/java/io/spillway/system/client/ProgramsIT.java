@@ -77,7 +77,8 @@ class ProgramsIT {
     }
 
     private static List<String> documentedRows() throws IOException {
-        return Files.readAllLines(Path.of("../docs/reference/s3.md")).stream().dropWhile(line -> !line.startsWith("| Program |"))
+        return Files.readAllLines(Path.of("../docs/reference/s3.md")).stream()
+                .dropWhile(line -> !line.startsWith("| Program |"))
                 .skip(2).takeWhile(line -> line.startsWith("|")).toList();
     }
 

@@ -180,7 +180,8 @@ final class B2SettingsIT {
             StoredObject stored = put(store, new BytesSource(new byte[3]));
             assertThat(store.delete(List.of(stored.ref()))).singleElement()
                     .isInstanceOfSatisfying(Removal.Failed.class, failed -> assertThat(failed.reason())
-                            .isInstanceOf(CloudException.AccessDenied.class).hasMessageContaining("docs/reference/targets.md"));
+                            .isInstanceOf(CloudException.AccessDenied.class)
+                            .hasMessageContaining("docs/reference/targets.md"));
             assertThat(store.stat(stored.ref().ref()).provesSameAs(stored)).isTrue();
         }
     }

@@ -100,7 +100,8 @@ final class B2Exceptions {
             case "bad_auth_token", "expired_auth_token" ->
                 "the application key is wrong, was removed, or has expired; give the target another one";
             case LOCKED -> "the file is locked";
-            default -> "the application key is wrong, or does not allow this; docs/reference/targets.md lists what it needs";
+            default ->
+                "the application key is wrong, or does not allow this; docs/reference/targets.md lists what it needs";
         };
         return new CloudException.AccessDenied(doing + ": " + describe(e) + "; " + remedy, e);
     }

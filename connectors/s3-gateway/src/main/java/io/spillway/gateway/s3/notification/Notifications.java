@@ -131,7 +131,8 @@ public final class Notifications {
     private static String event(String name) throws S3Exception {
         if (ObjectEvent.named(name).isEmpty()) {
             throw S3Exception.invalidArgument("Event", name,
-                    "The event \"" + name + "\" is not supported for notifications; docs/reference/s3.md lists those that are");
+                    "The event \"" + name
+                            + "\" is not supported for notifications; docs/reference/s3.md lists those that are");
         }
         return name;
     }
