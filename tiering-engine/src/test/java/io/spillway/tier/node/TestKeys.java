@@ -19,6 +19,7 @@ public final class TestKeys implements EncryptionKeys {
 
     private volatile boolean destroyed;
     private volatile boolean isOff;
+    private volatile boolean rotated;
 
     private static EncryptionKey key(String name) {
         try {
@@ -34,6 +35,11 @@ public final class TestKeys implements EncryptionKeys {
         isOff = true;
     }
 
+    /** Gives the account a new key. The former one still decrypts. */
+    public void rotate() {
+        rotated = true;
+    }
+
     /** As if somebody had shredded the account. */
     public void destroyTheAccounts() {
         destroyed = true;
@@ -41,7 +47,7 @@ public final class TestKeys implements EncryptionKeys {
 
     @Override
     public Optional<EncryptionKey> of(AccountName account) {
-        return isOff ? Optional.empty() : Optional.of(destroyed ? ANEW : ACCOUNT);
+        return isOff ? Optional.empty() : Optional.of(destroyed || rotated ? ANEW : ACCOUNT);
     }
 
     @Override
@@ -56,6 +62,6 @@ public final class TestKeys implements EncryptionKeys {
 
     @Override
     public Optional<EncryptionKey> find(String id) {
-        return Stream.of(destroyed ? ANEW : ACCOUNT, NAMESPACE).filter(key -> key.id().equals(id)).findFirst();
+        return Stream.of(destroyed ? ANEW : ACCOUNT, ANEW, NAMESPACE).filter(key -> key.id().equals(id)).findFirst();
     }
 }

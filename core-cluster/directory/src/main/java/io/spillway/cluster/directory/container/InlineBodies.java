@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.sqlite.Database;
 
-/** Edits the bytes of inline objects in a backup that nobody else has open. */
+/** Controls which bytes of inline objects a backup holds. Nobody else may have a backup open while it is edited. */
 public final class InlineBodies {
     private static final int PAGE = 500;
     private static final byte[] FIRST = new byte[0];
@@ -30,7 +31,7 @@ public final class InlineBodies {
                     || !Stream.of("body", "metachunk", "intent", "pack", "proof").allMatch(file::hasTable)) {
                 return;
             }
-            // In a protected bucket a recall keeps the pack, so no increment would bring the body afterwards.
+            // The history of a protected bucket may keep a version whose move never ends with a release.
             if (file.hasTable("protection") && ProtectionRow.load(file, Header.load(file)).target() != null) {
                 return;
             }
@@ -43,6 +44,23 @@ public final class InlineBodies {
             }
             file.execute("PRAGMA incremental_vacuum");
             file.update("COMMIT");
+        }
+    }
+
+    /**
+     * Puts a version's body into the next increment of every chain, because its move has ended without a release. The
+     * updates change nothing, but the journal lists their rows. Holds are evaluated on the version's row.
+     */
+    static void journalAgain(Transaction tx, VersionRow version) {
+        if (!tx.header().level.isAtLeast(FormatLevel.V26)) {
+            return;
+        }
+        for (MetachunkTable.Stored row : MetachunkTable.rows(tx.file(), version.raw())) {
+            if (row.body() != null) {
+                tx.file().update("UPDATE body SET bytes=bytes WHERE id=?", row.body());
+                row.replace(tx, row);
+                VersionTable.kept(tx.file(), version.key(), version.version()).ifPresent(now -> now.update(tx));
+            }
         }
     }
 

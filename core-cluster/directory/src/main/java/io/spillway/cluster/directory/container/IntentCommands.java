@@ -422,6 +422,9 @@ final class IntentCommands {
                 }
             }
         }
+        if (next instanceof Abandoned && intent.state() instanceof Committed) {
+            version.ifPresent(row -> InlineBodies.journalAgain(tx, row));
+        }
         IntentTable.store(tx, after);
         return new Advance.Advanced(after);
     }
