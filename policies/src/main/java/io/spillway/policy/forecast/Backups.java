@@ -25,6 +25,8 @@ final class Backups {
     private static final double SETTINGS = 123_000;
     private static final double EMPTY = 300_000;
     private static final double ROW = 500;
+    /** Measured: the share of its rows that is left of a large file's backup after compression. */
+    private static final double COMPRESSED = 0.4;
     /** A larger file gets increments, and a full backup every {@link #CHAIN}. */
     private static final double INCREMENTAL = 1 << 20;
     private static final Duration CHAIN = Duration.ofDays(30);
@@ -51,16 +53,22 @@ final class Backups {
     static final class Bucket {
         private final Map<String, Folder> folders = new TreeMap<>();
         private double bytes;
+        /** The part of those bytes that is metadata. The rest is the data of inline objects. */
+        private double rows;
+        /** By target, the inline bytes that are in its packs and await their release. */
+        private final Map<String, Double> packed = new HashMap<>();
         /** Counts the versions that have changed. */
         private double changes;
         private boolean roundDue;
 
         void add(double versions, double inline) {
             bytes += versions * ROW + inline;
+            rows += versions * ROW;
         }
 
         void join(Bucket other) {
             bytes += other.bytes;
+            rows += other.rows;
         }
     }
 
@@ -92,6 +100,11 @@ final class Backups {
             bucket.roundDue = true;
             agenda.after(ROUND, () -> round(bucket, protecting.get()));
         }
+    }
+
+    /** Counts inline bytes that a move has packed. Their release passes the negative number. */
+    void countPacked(String name, String target, double inline) {
+        Destination.members(target).forEach(member -> bucket(name).packed.merge(member, inline, Double::sum));
     }
 
     /** The backup that follows protecting copies, a moment before what a run does at the same tick. */
@@ -182,10 +195,11 @@ final class Backups {
         if (EMPTY + bucket.bytes < INCREMENTAL) {
             store(folder, target, EMPTY + bucket.bytes, KEPT, 1);
         } else if (full || folder.copies.isEmpty() || folder.copies.getLast().made.plus(CHAIN).isBefore(agenda.now())) {
-            store(folder, target, EMPTY + bucket.bytes, 2, 1);
+            double omitted = protecting.isPresent() ? 0 : bucket.packed.getOrDefault(target, 0.0);
+            store(folder, target, bucket.rows * COMPRESSED + Math.max(0, bucket.bytes - bucket.rows - omitted), 2, 1);
         } else {
             log.add(target, Purpose.BACKUPS, agenda.now(), Traffic
-                    .uploading(1, 0, Math.min(bucket.bytes, (bucket.changes - folder.changes) * ROW))
+                    .uploading(1, 0, Math.min(bucket.bytes, (bucket.changes - folder.changes) * ROW) * COMPRESSED)
                     .plus(Traffic.asking(2, 2)).plus(timeline));
         }
         folder.made = agenda.now();

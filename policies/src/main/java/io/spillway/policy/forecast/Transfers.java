@@ -247,6 +247,7 @@ final class Transfers {
             log.move(now, cohort.bytes);
         }
         backups.changed(batch.bucket, cohort.count, 0);
+        backups.countPacked(batch.bucket, route.target.name(), inlineBytesFreed(cohort, route, batch));
         sentLately += uploaded > 0 && !now.isBefore(lately) ? cohort.bytes : 0;
         if (cohort.backlog) {
             finished(now);
@@ -263,18 +264,25 @@ final class Transfers {
         }
         committed.forEach((cohort, former) -> {
             former.run();
+            double inline = inlineBytesFreed(cohort, route, batch);
+            backups.countPacked(batch.bucket, route.target.name(), -inline);
             boolean frees = route.way == Way.OUT && batch.from.equals(Cohort.HERE);
             if (frees && verdict(cohort).filter(then -> then instanceof Action.Hold || then instanceof Action.Recall)
                     .isPresent()) {
                 leave(cohort).run();
                 cohort.place = Cohort.HERE;
             } else if (route.way == Way.OUT) {
-                boolean inline = frees
-                        && conditions.upkeep().filter(upkeep -> cohort.size() <= upkeep.inlineBytes()).isPresent();
-                backups.changed(batch.bucket, cohort.count, inline && !cohort.expected() ? -cohort.bytes : 0);
+                backups.changed(batch.bucket, cohort.count, -inline);
             }
             done(cohort);
         });
+    }
+
+    private double inlineBytesFreed(Cohort cohort, Route route, Batch batch) {
+        boolean inline = conditions.upkeep().filter(upkeep -> cohort.size() <= upkeep.inlineBytes()).isPresent();
+        return inline && route.way == Way.OUT && batch.from.equals(Cohort.HERE) && !cohort.expected()
+                ? cohort.bytes
+                : 0;
     }
 
     /** What precedes a release: a backup with the commits, and a look at each pack. */

@@ -115,6 +115,18 @@ class PrognosisTest {
     }
 
     @Test
+    void backupsOfALargeBucketOmitPackedInlineObjects() {
+        Duration month = Duration.ofDays(30);
+        // With the higher limit, all objects count as inline.
+        List<Double> secondMonth = Stream.of(0L, GIB).map(inlineBytes -> bill(MOVE, 4096, FAST, Instant.MIN,
+                Optional.of(new Conditions.Upkeep(Duration.ofHours(1), month, month, month, month, month, month, 0, 0,
+                        inlineBytes, Optional.empty(), month)))
+                .total().months().get(1).amount()).toList();
+
+        assertThat(secondMonth.getLast()).isCloseTo(secondMonth.getFirst(), Offset.offset(0.01));
+    }
+
+    @Test
     void aHoldOnLocksSeesThePolicysOwnLockButProtectionComesFirst() {
         String rules = MOVE
                 + """
