@@ -1,6 +1,7 @@
 package io.spillway.cli.tiering;
 
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.BranchAnswer;
@@ -39,11 +40,13 @@ public final class BranchCommand extends ConsoleCommand {
                     "  spillway backup branch delete archive epoch-1"})
     int delete(@Parameters(paramLabel = "TARGET", description = "The target.") String target,
             @Parameters(paramLabel = "BRANCH", description = "The branch.") String branch,
-            @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance) throws Exception {
+            @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
+            throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Writes that only branch " + branch + " knows can then no longer be restored.");
             client.execute(TargetCalls.deleteBranch(target, branch));
-            out().printf("branch %s is deleted from target %s%n", branch, target);
+            answer.print(AdminClient.write(Map.of("deleted", branch)),
+                    () -> "branch %s is deleted from target %s%n".formatted(branch, target));
         }
         return ExitCode.DONE;
     }

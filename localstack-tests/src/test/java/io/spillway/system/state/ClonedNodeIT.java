@@ -178,7 +178,8 @@ class ClonedNodeIT {
             assertThat(restored.spillway.json("backup branch list cold").findValuesAsText("name"))
                     .containsExactly("epoch-1", "epoch-2", "current");
             assertThat(restored.spillway.refused("backup branch delete cold current --yes")).contains("no abandoned");
-            restored.spillway.done("backup branch delete cold epoch-1 --yes");
+            assertThat(restored.spillway.json("backup branch delete cold epoch-1 --yes").get("deleted").asText())
+                    .isEqualTo("epoch-1");
         }
         assertThat(stored("/backups/")).isNotEmpty().doesNotContainAnyElementsOf(backups);
     }
