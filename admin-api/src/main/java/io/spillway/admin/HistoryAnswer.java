@@ -29,6 +29,17 @@ public record HistoryAnswer(@Nullable Transition last, @Nullable Proof proof, @N
         return Transitions.FOREVER.equals(stays);
     }
 
+    /** Returns what the operator has to do if the object's only copy is missing or corrupt, and otherwise null. */
+    public @Nullable String remedy(PlacementAnswer placement) {
+        if (proof == null || proof.failed() == null || proof.failed().equals("archived")
+                || placement.metachunks().stream().anyMatch(part -> part.inline() || !part.chunks().isEmpty())) {
+            return null;
+        }
+        return "its only copy is in a pack that is " + (proof.failed().equals("missing") ? "missing" : "corrupt")
+                + ". Put the pack back and run spillway target audit. If you cannot, and the object does not read,"
+                + " upload it again or delete it";
+    }
+
     /** Whether there is something to tell of an object that is not there. */
     public boolean tellsOfDeletion() {
         return deleted != null || !expired.isEmpty();

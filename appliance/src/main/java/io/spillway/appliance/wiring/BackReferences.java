@@ -7,6 +7,9 @@ import java.util.function.Supplier;
 
 import io.micronaut.context.BeanProvider;
 import io.micronaut.core.util.SupplierUtil;
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.keys.AccountKeys;
 import io.spillway.replication.SitePairs;
 import io.spillway.tier.engine.TieringEngine;
@@ -50,16 +53,22 @@ final class BackReferences {
 
     /** Reads tiered objects without a rate limit. */
     CloudRemoteChunks clientReads() {
-        return new CloudRemoteChunks(name -> targets.get().readable(name).map(target -> monitored(name, target)));
+        return new CloudRemoteChunks(name -> targets.get().readable(name).map(target -> monitored(name, target)),
+                this::noteCorruptRead);
     }
 
     /** Reads tiered objects within the targets' rate limits. */
     CloudRemoteChunks backgroundReads() {
-        return new CloudRemoteChunks(name -> targets.get().readableAtPace(name).map(target -> monitored(name, target)));
+        return new CloudRemoteChunks(name -> targets.get().readableAtPace(name).map(target -> monitored(name, target)),
+                this::noteCorruptRead);
     }
 
     private ReadableTarget monitored(String name, ReadableTarget target) {
         return new ReadableTarget(target.identity(), engine.get().watch().watched(name, target.reader()), target.keys(),
                 Optional.of(engine.get().restores()));
+    }
+
+    private void noteCorruptRead(ContainerRef bucket, VersionId version, RemoteCopy copy) {
+        engine.get().auditor().noteCorruptRead(bucket, version, copy);
     }
 }

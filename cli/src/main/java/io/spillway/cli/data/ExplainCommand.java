@@ -59,7 +59,7 @@ public final class ExplainCommand extends ClientCommand {
             HistoryAnswer history = AdminClient.read(why, HistoryAnswer.class);
             Optional<String> where = placement(client, query, history);
             String text = (where.isPresent()
-                    ? text(AdminClient.read(where.get(), PlacementAnswer.class)) + text(history)
+                    ? text(AdminClient.read(where.get(), PlacementAnswer.class), history)
                     : object.bucket() + "/" + object.key() + "\n") + deletions(client, history);
             answer.print("{\"placement\":" + where.orElse("null") + ",\"history\":" + why + "}", () -> text);
         }
@@ -135,8 +135,8 @@ public final class ExplainCommand extends ClientCommand {
         return (Paragraph.fits(command) ? command : "  " + String.join(" \\\n    ", lines)) + "\n";
     }
 
-    private static String text(HistoryAnswer history) {
-        StringBuilder text = new StringBuilder("\n");
+    private static String text(PlacementAnswer placement, HistoryAnswer history) {
+        StringBuilder text = new StringBuilder(text(placement)).append('\n');
         HistoryAnswer.Transition last = history.last();
         if (last == null) {
             text.append(line("why here", "it has never been moved"));
@@ -164,22 +164,24 @@ public final class ExplainCommand extends ClientCommand {
         HistoryAnswer.Outlook outlook = history.outlook();
         HistoryAnswer.Outlook lifecycle = history.lifecycle();
         HistoryAnswer.Outlook capacity = history.capacity();
+        String remedy = history.remedy(placement);
         if (outlook == null && lifecycle == null && capacity == null) {
-            return text.append(line("what next", "nothing: no policy governs its bucket")).toString();
+            return text.append(line("what next", remedy == null ? "nothing: no policy governs its bucket" : remedy))
+                    .toString();
         }
         if (outlook != null) {
-            outlook(text, outlook);
+            outlook(text, outlook, remedy);
         }
         if (lifecycle != null) {
             text.append(outlook == null ? "" : "\n");
-            outlook(text, lifecycle);
+            outlook(text, lifecycle, remedy);
             text.append('\n')
                     .append(Paragraph.of("As in S3, a day of a lifecycle rule ends at midnight UTC: the rule acts at"
                             + " the first midnight after the object has reached its age."));
         }
         if (capacity != null) {
             text.append(outlook == null && lifecycle == null ? "" : "\n");
-            outlook(text, capacity);
+            outlook(text, capacity, remedy);
         }
         return text.toString();
     }
@@ -192,7 +194,7 @@ public final class ExplainCommand extends ClientCommand {
                 + at.truncatedTo(ChronoUnit.SECONDS) + ")";
     }
 
-    private static void outlook(StringBuilder text, HistoryAnswer.Outlook outlook) {
+    private static void outlook(StringBuilder text, HistoryAnswer.Outlook outlook, @Nullable String remedy) {
         String undecided = outlook.reasons().stream().anyMatch(reason -> reason.action().startsWith("retain"))
                 ? "no rule moves, holds or expires it"
                 : "no rule matches";
@@ -205,7 +207,10 @@ public final class ExplainCommand extends ClientCommand {
                 outlook.protectedBy() == null
                         ? null
                         : "target " + outlook.protectedBy() + "; spillway bucket protection tells how far it is"));
-        text.append(line("what next", next(outlook)));
+        text.append(line("what next", remedy));
+        if (remedy == null || (outlook.nextRule() != null && !outlook.there())) {
+            text.append(line("what next", next(outlook)));
+        }
         text.append(line("waits until",
                 outlook.waitsUntil() == null ? null : outlook.waitsUntil() + ": " + outlook.waitsFor()));
         text.append(line("waits, because", outlook.waitsUntil() == null ? outlook.waitsFor() : null));

@@ -249,6 +249,10 @@ public class ObjectPages {
 
         /** What comes next, and what holds it up. */
         public String next() {
+            String remedy = history.remedy(placement);
+            if (remedy != null) {
+                return Words.sentence(remedy);
+            }
             if (history.staysForGood()) {
                 return "It was recalled indefinitely, so no rule moves it out or deletes it. A recall with --stay 0s ends that.";
             }

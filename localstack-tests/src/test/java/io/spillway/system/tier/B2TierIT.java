@@ -227,8 +227,16 @@ class B2TierIT extends TierContract {
         assertThatExceptionOfType(S3Exception.class).isThrownBy(() -> get("film.mov"))
                 .satisfies(failure -> assertThat(failure.statusCode()).isGreaterThanOrEqualTo(500));
 
+        assertThat(spillway("object", "explain", BUCKET + "/film.mov").out())
+                .containsIgnoringWhitespaces("what next its only copy is in a pack that is corrupt");
+        Poll.awaitThat("the alarm", PATIENCE,
+                () -> quietly(() -> spillway("status", "--json").out().indexOf("objects altered in target")) > 0);
+
         simulator.removeFault(wrong);
         assertThat(get("film.mov")).isEqualTo(film);
+        done(spillway("target", "audit", "cold"));
+        assertThat(spillway("object", "explain", BUCKET + "/film.mov").out()).contains("a full read")
+                .doesNotContain("corrupt");
     }
 
     @Test

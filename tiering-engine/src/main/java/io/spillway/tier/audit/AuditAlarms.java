@@ -103,7 +103,7 @@ final class AuditAlarms {
         return "%,d %s%s".formatted(number, thing, number == 1 ? "" : "s");
     }
 
-    private void tell(String subject, Optional<String> message) {
+    private synchronized void tell(String subject, Optional<String> message) {
         if (message.isEmpty()) {
             told.remove(subject);
             book.clear(subject);

@@ -18,6 +18,8 @@ import java.util.function.BooleanSupplier;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.job.JobOrder;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.TargetRecords;
@@ -47,6 +49,8 @@ public final class Auditor {
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
     private final AuditJobs jobs;
     private final AuditAlarms alarms;
+    private final ReadFindings reads;
+    private volatile Map<String, String> reportedMarkers = Map.of();
     /** Targets whose last audit met a fault. */
     private final Set<String> stopped = new HashSet<>();
     /** Targets whose stored findings have raised their alarms. */
@@ -57,6 +61,7 @@ public final class Auditor {
         this.settings = settings;
         this.longestUpload = longestUpload;
         this.alarms = new AuditAlarms(ports.alarms(), ports.cluster());
+        this.reads = new ReadFindings(ports);
         this.jobs = new AuditJobs(this, ports);
     }
 
@@ -88,6 +93,44 @@ public final class Auditor {
     public void wakeDoubted() {
         ports.targets().names().stream().filter(name -> ports.backups().packsDoubtedSince(name).isPresent())
                 .forEach(name -> jobs.wake(AuditJobs.id(name)));
+    }
+
+    /** Records that a read on this node has found a version's remote copy corrupt. The next audit reads all of it. */
+    public void noteCorruptRead(ContainerRef bucket, VersionId version, RemoteCopy copy) {
+        reads.store(bucket, version, copy);
+    }
+
+    /** Raises the alarms for what reads have found since the last call, even while an audit runs or is paused. */
+    public void reportCorruptReads() throws ObjectStoreException {
+        Map<String, String> markers = reads.markers();
+        if (markers.equals(reportedMarkers)) {
+            return;
+        }
+        for (String name : ports.targets().names()) {
+            Optional<Target> target = ports.targets().find(name);
+            if (target.isPresent() && !reads.markedBuckets(name).isEmpty()) {
+                refreshAlarms(target.get());
+                jobs.wake(AuditJobs.id(name));
+            }
+        }
+        reportedMarkers = markers;
+    }
+
+    /** Moves the markers of corrupt reads into the audit's stored state, where a restore looks for findings. */
+    private void adoptCorruptReads(Target target, AuditState state) throws ObjectStoreException {
+        List<ContainerRef> marked = reads.markedBuckets(target.name());
+        if (marked.isEmpty()) {
+            return;
+        }
+        boolean isNew = marked.stream().anyMatch(bucket -> ports.texts().find(texts(target) + bucket).isEmpty());
+        marked.forEach(state::doubt);
+        keep(target, state);
+        for (ContainerRef bucket : marked) {
+            reads.removeMarker(target.name(), bucket);
+        }
+        if (isNew) {
+            ports.backups().publishFindings(target);
+        }
     }
 
     private boolean isPaused(String target) {
@@ -178,11 +221,15 @@ public final class Auditor {
         for (String name : ports.targets().names()) {
             Optional<Target> target = ports.targets().find(name).filter(_ -> !told.contains(name) || isPaused(name));
             if (target.isPresent()) {
-                AuditState state = state(target.get());
-                state.troubles(troubles(name, state, Optional.empty()));
-                tell(name, state);
+                refreshAlarms(target.get());
             }
         }
+    }
+
+    private void refreshAlarms(Target target) throws ObjectStoreException {
+        AuditState state = state(target);
+        state.troubles(troubles(target.name(), state, Optional.empty()));
+        tell(target.name(), state);
     }
 
     private void tell(String target, AuditState state) {
@@ -194,6 +241,7 @@ public final class Auditor {
 
     private void look(Target target, AuditState state, BooleanSupplier stopped)
             throws ObjectStoreException, InterruptedException {
+        adoptCorruptReads(target, state);
         if (asked.contains(target.name()) && state.isOver()) {
             begin(state);
         }
@@ -239,6 +287,7 @@ public final class Auditor {
     private List<Trouble> troubles(String target, AuditState state, Optional<UndeleteLookup> undelete)
             throws ObjectStoreException {
         Map<Cause, Trouble> troubles = new EnumMap<>(Cause.class);
+        reads.markedBuckets(target).forEach(state::doubt);
         for (ContainerRef container : state.doubtful()) {
             try {
                 if (ports.candidates().container(container).isEmpty() || !add(target, container, troubles, undelete)) {

@@ -76,7 +76,10 @@ final class Prover {
     Proof prove(ContainerRef container, Held held, Grade asked, Instant now) throws CloudException, CutShortException {
         RemoteObject object = held.object();
         // What has to be restored before it is read is not read for this.
-        Grade wanted = ObjectStat.isArchive(target.storageClass()) ? Grade.DIGEST : readsAgain ? Grade.WHOLE : asked;
+        // The target's digest alone cannot clear a pack in which a read has found other bytes.
+        boolean digestOnly = ObjectStat.isArchive(target.storageClass())
+                && held.proof().doubt().filter(doubt -> doubt.cause() == Cause.ALTERED).isEmpty();
+        Grade wanted = digestOnly ? Grade.DIGEST : readsAgain ? Grade.WHOLE : asked;
         CloudRef ref = target.exact(object).ref();
         // A digest that the target makes anew says nothing of forged bytes: then they are read here, once.
         boolean readsThere = readsAgain && !isEncrypted(ref);

@@ -566,6 +566,11 @@ public final class TieringEngine implements AutoCloseable {
             auditor.wakeDoubted();
             backupCheck.startDue(ports.policies().inForce().stream()
                     .flatMap(version -> version.policy().protect().target().stream()).collect(Collectors.toSet()));
+            try {
+                auditor.reportCorruptReads();
+            } catch (ObjectStoreException e) {
+                LOG.warn("The alarms for corrupt reads cannot be raised now; retrying shortly: {}", e.getMessage());
+            }
         }
     }
 

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjIntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -20,9 +22,11 @@ import io.spillway.cloud.api.CloudReader.CloudContent;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.CloudRef;
 import io.spillway.cloud.api.Generation;
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.location.RemoteChunks.RemoteBytes;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
@@ -49,13 +53,36 @@ public final class CloudRemoteChunks implements RemoteChunks {
     private static final int TABLES = 512;
 
     private final ReadableTargets targets;
+    private final CorruptionListener corruption;
 
     private final Cache<RemoteCopy, CompletableFuture<Optional<BlockTable>>> tables = Caffeine.newBuilder()
             .maximumSize(TABLES)
             .executor(Runnable::run).build();
 
+    /** Is called on the reader's thread when a remote copy has failed its checksums. */
+    @FunctionalInterface
+    public interface CorruptionListener {
+        void onCorruptRead(ContainerRef bucket, VersionId version, RemoteCopy copy);
+    }
+
     public CloudRemoteChunks(ReadableTargets targets) {
+        this(targets, (_, _, _) -> {});
+    }
+
+    public CloudRemoteChunks(ReadableTargets targets, CorruptionListener corruption) {
         this.targets = targets;
+        this.corruption = corruption;
+    }
+
+    @Override
+    public void reportDamage(ContainerRef bucket, VersionId version, RemoteCopy copy,
+            ObjectStoreException.Damaged damage) {
+        // A missing pack has an alarm of its own, which ends when the pack is back.
+        if (Stream.<Throwable>iterate(damage, Objects::nonNull, Throwable::getCause).noneMatch(
+                cause -> cause instanceof CloudException.NotFound
+                        || cause instanceof CloudException.PreconditionFailed)) {
+            corruption.onCorruptRead(bucket, version, copy);
+        }
     }
 
     @Override

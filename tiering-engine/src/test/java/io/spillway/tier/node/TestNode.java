@@ -319,6 +319,7 @@ public final class TestNode implements AutoCloseable {
         CloudStore far = new FolderTarget().open(folder.resolve("far"));
         var reader = new AtomicReference<CloudReader>(setup.decoration().apply(plain));
         var restores = new AtomicReference<Optional<ArchiveRestores>>(Optional.empty());
+        var corruption = new AtomicReference<CloudRemoteChunks.CorruptionListener>();
         var deepFaults = new FaultyCloud.Faults();
         var farFaults = new FaultyCloud.Faults();
         var pair = new PairedCloudStore(setup.decoration().apply(plain), deepFaults.apply(deep));
@@ -342,13 +343,14 @@ public final class TestNode implements AutoCloseable {
                                     far, setup.keys(), restores.get());
                             default -> new ReadableTarget(deep.identity(), deep, setup.keys(),
                                     restores.get());
-                        })),
+                        }), (bucket, version, copy) -> corruption.get().onCorruptRead(bucket, version, copy)),
                         setup.clock(), setup.clock()::ticks, new SecureRandom()));
         var node = new TestNode(folder, setup, plain, deep, far, pair, otherPair, deepFaults, farFaults,
                 cluster);
         reader.set(node.engine.watch().watched("cold", reader.get()));
         both.set(node.engine.watch().watched(PAIR, both.get()));
         restores.set(Optional.of(node.engine.restores()));
+        corruption.set(node.engine.auditor()::noteCorruptRead);
         return node;
     }
 

@@ -179,6 +179,10 @@ final class StoredContent implements ObjectContent {
         } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
             Metachunk again = resolveAgain();
             if (again.location().equals(at.location())) {
+                if (e instanceof ObjectStoreException.Damaged damage) {
+                    at.location().remoteCopy()
+                            .ifPresent(copy -> node.remote().reportDamage(container, stat.version(), copy, damage));
+                }
                 throw e;
             }
             return readOnce(again, target);

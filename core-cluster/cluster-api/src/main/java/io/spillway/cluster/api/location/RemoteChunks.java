@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ObjIntConsumer;
 
+import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ArchivedObjects;
 import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
@@ -60,6 +62,10 @@ public interface RemoteChunks {
      * @throws ObjectStoreException.Unavailable if a target is out of reach
      */
     default void readEach(List<RemoteCopy> copies, ObjIntConsumer<byte[]> receiver) throws ObjectStoreException {}
+
+    /** Reports that a read has failed because the remote copy, its last resort, is damaged. It throws nothing. */
+    default void reportDamage(ContainerRef bucket, VersionId version, RemoteCopy copy,
+            ObjectStoreException.Damaged damage) {}
 
     /** Reads neighbours in one pack by one request, which ends with this metachunk. */
     default Span upTo(RemoteCopy last) {

@@ -1,0 +1,82 @@
+package io.spillway.tier.audit;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.transition.RemoteObjects.Cause;
+import io.spillway.cluster.api.transition.RemoteObjects.Doubt;
+import io.spillway.cluster.api.transition.RemoteObjects.Held;
+import io.spillway.cluster.api.transition.RemoteObjects.Note;
+import io.spillway.cluster.api.transition.RemoteObjects.Proof;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the corruption that a read on any node has found as a failed verification of the pack, as an audit would. One
+ * marker for each target and bucket tells the leader where to look, because only the leader writes an audit's state.
+ */
+record ReadFindings(AuditPorts ports) {
+    private static final String PREFIX = "corrupt/";
+    private static final Logger LOG = LoggerFactory.getLogger(ReadFindings.class);
+
+    void store(ContainerRef bucket, VersionId version, RemoteCopy copy) {
+        List<String> audited = TargetRecords.members(copy.target()).stream()
+                .filter(name -> ports.targets().find(name).isPresent()).toList();
+        if (audited.isEmpty()) {
+            // This site does not audit the targets of another site, so it could never withdraw a stored finding.
+            ports.alarms().raise("object data in target " + copy.target(), "a read found pack " + copy.key()
+                    + " corrupt. This site only reads the target, so run spillway target audit at the site that owns"
+                    + " it. This alarm lasts until the node restarts");
+            return;
+        }
+        try {
+            Optional<Held> found = ports.objects().holding(bucket, version)
+                    .filter(held -> held.object().key().equals(copy.key()));
+            if (found.isEmpty()) {
+                return;
+            }
+            Proof last = found.get().proof();
+            boolean isNew = last.doubt().filter(doubt -> doubt.cause() == Cause.ALTERED).isEmpty();
+            if (isNew) {
+                var doubt = new Doubt(Cause.ALTERED, ports.time().instant());
+                ports.objects().note(bucket, List.of(
+                        new Note(found.get().id(), copy.key(),
+                                new Proof(last.grade(), last.at(), Optional.of(doubt)))));
+            }
+            for (String target : audited) {
+                if (isNew || ports.texts().find(marker(target, bucket)).isEmpty()) {
+                    ports.texts().keep(marker(target, bucket), ports.time().instant().toString());
+                }
+            }
+        } catch (ObjectStoreException | RuntimeException e) {
+            // The reader must get the corruption as its error, and not this failure.
+            LOG.warn("Pack {} in target {} is corrupt, and the finding could not be stored; the next read or audit"
+                    + " tries again: {}", copy.key(), copy.target(), e.toString());
+        }
+    }
+
+    /** Returns the markers of all targets. The result changes with each new finding. */
+    Map<String, String> markers() {
+        return ports.texts().all(PREFIX);
+    }
+
+    List<ContainerRef> markedBuckets(String target) {
+        String prefix = PREFIX + target + "/";
+        return ports.texts().all(prefix).keySet().stream()
+                .map(name -> new ContainerRef(name.substring(prefix.length()))).toList();
+    }
+
+    void removeMarker(String target, ContainerRef bucket) throws ObjectStoreException {
+        ports.texts().forget(marker(target, bucket));
+    }
+
+    private static String marker(String target, ContainerRef bucket) {
+        return PREFIX + target + "/" + bucket;
+    }
+}

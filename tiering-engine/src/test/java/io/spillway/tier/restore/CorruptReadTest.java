@@ -1,0 +1,56 @@
+package io.spillway.tier.restore;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.tier.alarm.Alarm;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class CorruptReadTest extends ProtectedScenario {
+    private static final String ALARM = "objects altered in target cold";
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theAlarmOutlastsARestartAndEndsWhenAnAuditFindsThePackIntact(boolean byRecall) throws Exception {
+        node.put("k", bytes(1, SMALL));
+        tier(node);
+        assertThat(node.settle(monthAhead())).isTrue();
+        node.engine().auditor().tellFindings();
+        Path pack = files("target", ".pack.object").getFirst();
+        byte[] intact = Files.readAllBytes(pack);
+        damage(pack);
+
+        if (byRecall) {
+            var _ = node.engine().recall(bucket, new ObjectKey("k"), "test");
+            node.workUntil(() -> openIntents(node).isEmpty());
+        } else {
+            assertThatThrownBy(() -> node.read("k")).isInstanceOf(ObjectStoreException.Damaged.class);
+        }
+
+        for (int start = 0; start < 3; start++) {
+            node.engine().checkBackups();
+            if (start > 0) {
+                node.engine().auditor().tellFindings();
+            }
+            assertThat(node.engine().alarms()).map(Alarm::subject).contains(ALARM);
+            assertThat(node.engine().readability().findLost(node.bucket(), List.of(node.stat("k")))).hasSize(1);
+            if (start == 1) {
+                node.engine().auditor().look();
+            }
+            node.close();
+            node = open();
+        }
+        Files.write(pack, intact);
+        var _ = node.engine().auditor().ask("cold");
+        node.engine().auditor().look();
+        assertThat(node.engine().alarms()).isEmpty();
+        assertThat(node.engine().readability().findLost(node.bucket(), List.of(node.stat("k")))).isEmpty();
+    }
+}
