@@ -2,6 +2,7 @@ package io.spillway.tier.run;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -9,8 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
-import io.spillway.cluster.api.transition.Cohort;
-import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
 
@@ -59,26 +59,31 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
     private record Counting(RunRequest run, Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp,
             AtomicLong recalled) {
         void container(ContainerEntry container, Transitions transitions) throws ObjectStoreException {
+            Optional<TierTotals> totals = transitions.totals(container.ref());
+            if (totals.isPresent()) {
+                totals.get().moves().forEach(this::count);
+                return;
+            }
             var page = transitions.cohorts(container.ref(), 0, COHORTS);
             while (!page.isEmpty()) {
-                for (Cohort cohort : page) {
-                    if (cohort.course().cause() instanceof Cause.ByRule cause
-                            && cause.policy().equals(run.policy().policy().name())) {
-                        count(cause, cohort.course().state(), cohort.intents());
-                    }
-                }
+                page.stream().map(TierTotals.Moves::of).forEach(this::count);
                 page = page.size() < COHORTS
                         ? List.of()
                         : transitions.cohorts(container.ref(), page.getLast().number(), COHORTS);
             }
         }
 
-        private void count(Cause.ByRule cause, TransitionState state, long intents) {
-            byRule.computeIfAbsent(cause.rule(), _ -> new LinkedHashMap<>()).merge(name(state), intents, Long::sum);
-            if (state instanceof TransitionState.Abandoned(String reason)
-                    && cause.policyVersion() == run.policy().number()
-                    && cause.instant().equals(run.instant())) {
-                givenUp.merge(cause.rule(), intents, Long::sum);
+        private void count(TierTotals.Moves moves) {
+            TierTotals.Group group = moves.group();
+            if (!group.policy().equals(run.policy().policy().name())) {
+                return;
+            }
+            long intents = moves.intents();
+            byRule.computeIfAbsent(group.rule(), _ -> new LinkedHashMap<>()).merge(name(group.stage()), intents,
+                    Long::sum);
+            if (group.failure().orElse(null) instanceof TierTotals.Failure(long version, var instant, String reason)
+                    && version == run.policy().number() && instant.equals(run.instant())) {
+                givenUp.merge(group.rule(), intents, Long::sum);
                 recalled.addAndGet(reason.equals(RECALLED) || reason.startsWith(STAYS)
                         || reason.equals(TransitionState.Abandoned.COPIED_FIRST) ? intents : 0);
             }
@@ -92,17 +97,10 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
 
     /** A state's name for people and programs. */
     public static String name(TransitionState state) {
-        return switch (state) {
-            case TransitionState.Planned _ -> "planned";
-            case TransitionState.Uploading _ -> "uploading";
-            case TransitionState.Uploaded _ -> "uploaded";
-            case TransitionState.Verified _ -> "verified";
-            case TransitionState.Committed _ -> "committed";
-            case TransitionState.Released _ -> "released";
-            case TransitionState.Fetching _ -> "fetching";
-            case TransitionState.Fetched _ -> "fetched";
-            case TransitionState.Recalled _ -> "recalled";
-            case TransitionState.Abandoned _ -> "abandoned";
-        };
+        return name(TierTotals.Stage.of(state));
+    }
+
+    private static String name(TierTotals.Stage stage) {
+        return stage.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -30,6 +30,7 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Attempt;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
@@ -320,6 +321,11 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     @Override
     public List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
         return transitions.cohorts(container, after, limit);
+    }
+
+    @Override
+    public Optional<TierTotals> totals(ContainerRef container) throws ObjectStoreException {
+        return transitions.totals(container);
     }
 
     @Override

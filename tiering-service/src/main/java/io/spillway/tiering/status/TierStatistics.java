@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,11 +34,9 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.ContainerBackups;
-import io.spillway.cluster.api.transition.Intent;
-import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.RemoteObjects;
-import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
@@ -305,30 +304,46 @@ public final class TierStatistics {
             targets.merge(backup.object().target(), new InTarget(0, 0, 0, 0, 0, 0, 0,
                     BackupName.of(new CloudKey(backup.object().key())).map(BackupName::made)), InTarget::plus);
         }
+        Map<String, RemoteObjects.Amount> live = new HashMap<>();
+        readTotals(container, begin,
+                moves -> count(moves, byPolicy.computeIfAbsent(moves.group().policy(), _ -> new HashMap<>())),
+                packs -> {
+                    if (packs.versions() > 0) {
+                        live.merge(packs.target(), new RemoteObjects.Amount(packs.versions(), 0, packs.liveBytes()),
+                                RemoteObjects.Amount::plus);
+                    }
+                    if (packs.deadBytes() > 0) {
+                        targets.merge(packs.target(),
+                                new InTarget(0, 0, 0, 0, 0, 0, packs.deadBytes(), Optional.empty()), InTarget::plus);
+                    }
+                });
+        countCopies(container, live, byPolicy);
+    }
+
+    /** Reads a bucket's stored sums, or each of its cohorts and packs if it has none yet. */
+    private void readTotals(ContainerRef container, long begin, Consumer<TierTotals.Moves> addMoves,
+            Consumer<TierTotals.Packs> addPacks) throws ObjectStoreException, InterruptedException {
         long pageBegin = System.nanoTime();
+        Optional<TierTotals> totals = transitions.totals(container);
+        if (totals.isPresent()) {
+            totals.get().moves().forEach(addMoves);
+            totals.get().packs().forEach(addPacks);
+            return;
+        }
         List<Cohort> cohorts = transitions.cohorts(container, 0, COHORTS);
         while (!cohorts.isEmpty()) {
-            cohorts.forEach(cohort -> count(cohort,
-                    byPolicy.computeIfAbsent(
-                            cohort.course().cause() instanceof Intent.Cause.ByRule rule ? rule.policy() : "",
-                            _ -> new HashMap<>())));
+            cohorts.stream().map(TierTotals.Moves::of).forEach(addMoves);
             pageBegin = rest(begin, pageBegin);
             cohorts = cohorts.size() < COHORTS
                     ? List.of()
                     : transitions.cohorts(container, cohorts.getLast().number(), COHORTS);
         }
-        Map<String, RemoteObjects.Amount> live = new HashMap<>();
         List<RemoteObjects.Held> packs = remote.page(container, 0, RemoteObjects.PAGE);
         while (!packs.isEmpty()) {
-            packs.stream().filter(pack -> pack.versions() > 0).forEach(pack -> live.merge(pack.object().target(),
-                    new RemoteObjects.Amount(pack.versions(), 1, pack.object().length() - pack.dead()),
-                    RemoteObjects.Amount::plus));
-            packs.stream().filter(pack -> pack.dead() > 0).forEach(pack -> targets.merge(pack.object().target(),
-                    new InTarget(0, 0, 0, 0, 0, 0, pack.dead(), Optional.empty()), InTarget::plus));
+            packs.forEach(pack -> addPacks.accept(TierTotals.Packs.of(pack.object(), pack.versions(), pack.dead())));
             pageBegin = rest(begin, pageBegin);
             packs = remote.page(container, packs.getLast().id(), RemoteObjects.PAGE);
         }
-        countCopies(container, live, byPolicy);
     }
 
     /** Protecting copies have no intents. They are the other versions in the packs, and count with their share of the stored bytes. */
@@ -355,21 +370,19 @@ public final class TierStatistics {
         return System.nanoTime();
     }
 
-    private void count(Cohort cohort, Map<String, InTarget> targets) {
-        long objects = cohort.intents();
-        switch (cohort.course().state()) {
-            case TransitionState.Committed there -> targets.merge(there.remote().target(),
-                    new InTarget(objects, cohort.bytes(), 0, 0, objects, 0, 0, Optional.empty()), InTarget::plus);
-            case TransitionState.Released there -> targets.merge(there.remote().target(),
-                    new InTarget(objects, cohort.bytes(), cohort.bytes(), 0, 0,
-                            keys.isShredded(there.remote().key()) ? objects : 0, 0, Optional.empty()),
+    private void count(TierTotals.Moves moves, Map<String, InTarget> targets) {
+        long objects = moves.intents();
+        String target = moves.group().target().orElse(MeteredTransitions.HERE);
+        long shredded = moves.group().keyId().filter(keys::isShredded).isPresent() ? objects : 0;
+        switch (moves.group().stage()) {
+            case COMMITTED -> targets.merge(target,
+                    new InTarget(objects, moves.bytes(), 0, 0, objects, 0, 0, Optional.empty()), InTarget::plus);
+            case RELEASED -> targets.merge(target,
+                    new InTarget(objects, moves.bytes(), moves.bytes(), 0, 0, shredded, 0, Optional.empty()),
                     InTarget::plus);
-            case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ ->
-                targets.merge(switch (cohort.course().movement()) {
-                    case Movement.Tier tier -> tier.target();
-                    case Movement.Recall _ -> MeteredTransitions.HERE;
-                }, new InTarget(0, 0, 0, objects, 0, 0, 0, Optional.empty()), InTarget::plus);
-            case TransitionState.Recalled _,TransitionState.Abandoned _ -> {
+            case PLANNED, UPLOADING, UPLOADED, VERIFIED, FETCHING, FETCHED ->
+                targets.merge(target, new InTarget(0, 0, 0, objects, 0, 0, 0, Optional.empty()), InTarget::plus);
+            case RECALLED, ABANDONED -> {
             }
         }
     }

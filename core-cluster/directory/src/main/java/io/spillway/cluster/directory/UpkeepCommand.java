@@ -6,6 +6,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.account.Usage;
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -82,4 +83,12 @@ public sealed interface UpkeepCommand extends ContainerCommand {
 
     /** Adds a page of older metachunks to the reverse directory. Answers {@link Outcome.Moved} with their number, 0 at the end. */
     record IndexChunks(ContainerRef container) implements UpkeepCommand, Level24 {}
+
+    /** Adds a page of the cohorts and packs from before level 26 to the bucket's sums. */
+    record FillTotals(ContainerRef container) implements UpkeepCommand {
+        @Override
+        public FormatLevel minimumLevel() {
+            return FormatLevel.V26;
+        }
+    }
 }

@@ -211,6 +211,12 @@ public interface Transitions {
      */
     List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
+    /**
+     * Returns the sums of all cohorts and packs with one short read. If it returns nothing, the caller has to add them
+     * up: below format level 26, and in an older bucket until enough calls have filled in the sums.
+     */
+    Optional<TierTotals> totals(ContainerRef container) throws ObjectStoreException;
+
     /** Returns a page of the cohorts of open intents. Below format level 26, it includes the finished ones. */
     List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
 

@@ -59,6 +59,7 @@ final class TypeNames {
             Map.entry(FileCommand.SetDocument.class, "document"),
             Map.entry(UpkeepCommand.IndexFileTimes.class, "index-file-times"),
             Map.entry(UpkeepCommand.IndexChunks.class, "index-chunks"),
+            Map.entry(UpkeepCommand.FillTotals.class, "fill-totals"),
             Map.entry(ObjectCommand.BeginUpload.class, "upload"),
             Map.entry(ObjectCommand.CommitPart.class, "part"),
             Map.entry(ObjectCommand.CompleteUpload.class, "complete"),

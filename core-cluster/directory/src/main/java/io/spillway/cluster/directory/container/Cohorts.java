@@ -95,6 +95,13 @@ final class Cohorts {
 
     void store(FormatLevel level) {
         for (Cohort cohort : changed.values()) {
+            if (level.isAtLeast(FormatLevel.V26)) {
+                Cohort before = get(cohort.number());
+                if (!before.equals(cohort)) {
+                    TotalTables.add(file, new Cohort(cohort.number(), cohort.course(),
+                            cohort.intents() - before.intents(), cohort.bytes() - before.bytes()));
+                }
+            }
             if (level.isAtLeast(FormatLevel.V26) && cohort.course().state() instanceof TransitionState.Open) {
                 file.update(cohort.intents() == 0
                         ? "DELETE FROM open_cohort WHERE id=?"

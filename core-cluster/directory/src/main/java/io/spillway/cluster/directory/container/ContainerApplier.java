@@ -82,6 +82,7 @@ final class ContainerApplier {
             case FileCommand.SetDocument document -> SettingTable.store(tx, document);
             case UpkeepCommand.IndexFileTimes _ -> FileTimeTable.fill(tx);
             case UpkeepCommand.IndexChunks _ -> HeldTable.fill(tx);
+            case UpkeepCommand.FillTotals _ -> TotalTables.fill(tx);
             case ObjectCommand.AbandonWrite abandon -> WriteTable.abandon(tx, abandon);
             case ObjectCommand.DeleteObject delete -> ObjectCommands.delete(tx, delete);
             case ObjectCommand.ReplaceAttributes replace -> ObjectCommands.replaceAttributes(tx, replace);
@@ -211,6 +212,7 @@ final class ContainerApplier {
             case FileCommand.CreateFile _,FileCommand.CloseFile _,FileCommand.DropFile _,ObjectCommand.AbandonWrite _,StreamCommand.AcknowledgeChanges _,StreamCommand.CarryOut _,StreamCommand.StopFollowing _,StreamCommand.KeepCopy _,StreamCommand.EndCopy _,StreamCommand.DropFollower _,UpkeepCommand.NoteCount _,UpkeepCommand.CorrectUsage _,TieringCommand.RemoveExpired _,StreamCommand.DropLeftBehind _,TieringCommand.DropExpired _,UpkeepCommand.SettleGarbage _,UpkeepCommand.DeferGarbage _,UpkeepCommand.ExpectCopies _,UpkeepCommand.TakeCopies _,TieringCommand.GiveUpShares _,TieringCommand.NoteProofs _,TieringCommand.ReleaseIntents _,TieringCommand.AdvanceIntent _,UpkeepCommand.IndexFileTimes _,UpkeepCommand.IndexChunks _ ->
                 false;
             case UpkeepCommand.StartJournal _,FileCommand.ResumeFile _,FileCommand.AbandonFile _ -> false;
+            case UpkeepCommand.FillTotals _ -> false;
         };
     }
 

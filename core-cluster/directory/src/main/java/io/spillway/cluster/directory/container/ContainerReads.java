@@ -45,6 +45,7 @@ import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
+import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.ContainerRows.UploadEntry;
@@ -202,6 +203,10 @@ public interface ContainerReads extends HistoryReads {
     List<Cohort> cohorts(long after, int limit);
 
     List<Cohort> openCohorts(long after, int limit);
+
+    Optional<TierTotals> tierTotals();
+
+    boolean tierTotalsNeedFill();
 
     long unpackedInlineBytes();
 

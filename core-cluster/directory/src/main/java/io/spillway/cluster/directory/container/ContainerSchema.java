@@ -198,6 +198,7 @@ final class ContainerSchema {
 
     private static List<String> level26() {
         return Stream.of(List.of(HistoryNotes.SCHEMA, IntentTable.OPEN_BY_ID), Cohorts.OPEN_SCHEMA,
+                TotalTables.SCHEMA,
                 BackupJournal.stop("heat", "history", "history_activity", "history_batch", "protection", "unprotected"))
                 .flatMap(List::stream).toList();
     }

@@ -17,6 +17,7 @@ import io.spillway.cluster.api.change.ChangeLog.Feed;
 import io.spillway.cluster.api.change.ChangeLog.Mark;
 import io.spillway.cluster.api.change.ChangeLog.Page;
 import io.spillway.cluster.api.event.NotificationRule;
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.Containers.StoredLifecycle;
@@ -48,6 +49,7 @@ import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Unreadable;
+import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.ContainerRows.UploadEntry;
@@ -298,6 +300,10 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
         long file = this.file.one("""
                 SELECT (page_count - freelist_count) * page_size
                   FROM pragma_page_count, pragma_freelist_count, pragma_page_size""", row -> row.number(1)).orElse(0L);
+        // The last upload may be compressed, an increment, or without bodies that the scratch file holds at first.
+        if (ContainerSchema.FORMAT.levelOf(this.file).isAtLeast(FormatLevel.V26)) {
+            return file;
+        }
         // The file has the bytes of small objects too, and a copy has not, so the last copy tells more.
         return backups().stream().mapToLong(backup -> backup.object().length()).max().stream()
                 .map(last -> Math.min(file, last + last / 4 + COPY_GROWTH)).findFirst().orElse(file);
@@ -405,6 +411,16 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
     @Override
     public long unpackedInlineBytes() {
         return IntentTable.unpackedInlineBytes(file);
+    }
+
+    @Override
+    public Optional<TierTotals> tierTotals() {
+        return TotalTables.read(file);
+    }
+
+    @Override
+    public boolean tierTotalsNeedFill() {
+        return TotalTables.needsFill(file);
     }
 
     @Override

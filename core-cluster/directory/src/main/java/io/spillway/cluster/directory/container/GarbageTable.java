@@ -13,7 +13,6 @@ import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState.Attempt;
-import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.TieringCommand.ExpectPack;
@@ -101,13 +100,16 @@ final class GarbageTable {
                 null, pack);
     }
 
-    /** Keeps a pack for versions that were recalled from it together, with one note for all. */
-    static void noteRecalled(Transaction tx, long pack, List<GarbageNote.WayBack> versions, long due) {
-        RemoteObject remote = PackTable.leave(tx, pack, new PackTable.Share(versions.size(),
-                versions.stream().mapToLong(version -> PackEntry.bytes(version.entries())).sum()));
-        insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
-                Optional.of(versions.getFirst()),
-                Optional.of(versions.subList(1, versions.size())).filter(more -> !more.isEmpty())), null, pack);
+    /** Keeps a pack for versions that were recalled from it together, with one note for each group of them. */
+    static void noteRecalled(Transaction tx, long pack, List<List<GarbageNote.WayBack>> groups, long due) {
+        RemoteObject remote = PackTable.leave(tx, pack, groups.stream().flatMap(List::stream)
+                .map(version -> PackTable.Share.of(version.entries()))
+                .reduce(PackTable.Share.NONE, PackTable.Share::plus), groups.size());
+        for (List<GarbageNote.WayBack> versions : groups) {
+            insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
+                    Optional.of(versions.getFirst()),
+                    Optional.of(versions.subList(1, versions.size())).filter(more -> !more.isEmpty())), null, pack);
+        }
     }
 
     /** Of versions that have come to stand in another target for good. */

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
+import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
@@ -70,7 +71,14 @@ final class PackTable {
         }
 
         private void store(Transaction tx) {
-            if (versions() == 0 && notes == 0) {
+            boolean unused = versions() == 0 && notes == 0;
+            if (tx.header().level.isAtLeast(FormatLevel.V26)) {
+                find(tx.file(), id).ifPresent(before -> TotalTables.add(tx.file(), before, -1));
+                if (!unused) {
+                    TotalTables.add(tx.file(), this, 1);
+                }
+            }
+            if (unused) {
                 tx.file().update("DELETE FROM pack WHERE id=?", id);
                 ProofTable.forget(tx, id);
                 if (worn != null) {
@@ -176,8 +184,12 @@ final class PackTable {
 
     /** Versions point there no more, and a note keeps their bytes for a while. */
     static RemoteObject leave(Transaction tx, long id, Share leaving) {
+        return leave(tx, id, leaving, 1);
+    }
+
+    static RemoteObject leave(Transaction tx, long id, Share leaving, int notes) {
         Stored pack = get(tx.file(), id);
-        pack.with(pack.live.minus(leaving), pack.notes + 1).store(tx);
+        pack.with(pack.live.minus(leaving), pack.notes + notes).store(tx);
         return pack.object;
     }
 

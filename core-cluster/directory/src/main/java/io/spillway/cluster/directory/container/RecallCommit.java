@@ -116,16 +116,18 @@ final class RecallCommit {
     private void noteGarbage(long remoteDue) {
         replaced.note(tx);
         leavingByPack.forEach((pack, versions) -> {
+            List<List<WayBack>> groups = new ArrayList<>();
             int from = 0;
             int bytes = 0;
             for (int to = 1; to <= versions.size(); to++) {
                 bytes += WAY_BACK_BYTES + versions.get(to - 1).generation().key().utf8().length;
                 if (bytes >= NOTE_BYTES || to == versions.size()) {
-                    GarbageTable.noteRecalled(tx, pack, versions.subList(from, to), remoteDue);
+                    groups.add(versions.subList(from, to));
                     from = to;
                     bytes = 0;
                 }
             }
+            GarbageTable.noteRecalled(tx, pack, groups, remoteDue);
         });
     }
 }

@@ -113,10 +113,12 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
 
     private Kind write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, long needed,
             long free) throws ObjectStoreException, IOException {
-        // The estimate goes by the last backup, which says nothing of a copy without the inline objects that it had.
+        // The estimate includes the inline objects, so it says nothing of a copy without them.
         boolean mayBeLess = inline instanceof InlineObjects.None && router.level().isAtLeast(FormatLevel.V25);
         long room = free / (inline instanceof InlineObjects.Unheld ? 2 : 1);
-        if (needed > room && !mayBeLess) {
+        // From level 26 on the estimate is the whole file, of which the logs and indexes are not copied.
+        long least = router.level().isAtLeast(FormatLevel.V26) ? needed / 2 : needed;
+        if (least > room && !mayBeLess) {
             throw noRoom(needed, room, file);
         }
         try {

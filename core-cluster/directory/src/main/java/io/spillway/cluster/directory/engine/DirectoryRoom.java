@@ -104,6 +104,7 @@ final class DirectoryRoom {
             case NamespaceCommand.ReserveName _,ObjectCommand.BeginWrite _,ObjectCommand.StageMetachunks _,ObjectCommand.CommitObject _,ObjectCommand.ReplaceAttributes _,ObjectCommand.TagObject _,ObjectCommand.SetObjectAcl _,ObjectCommand.RenameObjects _,ObjectCommand.MoveObject _,ObjectCommand.UpdateAttributes _,FileCommand.TagContainer _,FileCommand.SetVersioning _,FileCommand.SetLifecycle _,ObjectCommand.LockObject _,FileCommand.LockContainer _,ObjectCommand.BeginUpload _,ObjectCommand.CommitPart _,ObjectCommand.CompleteUpload _,TieringCommand.PlanIntents _,StreamCommand.TakeLate _,ObjectCommand.ImportObject _,ObjectCommand.EncryptObject _,ObjectCommand.ImportMarker _,FileCommand.SetDocument _,UpkeepCommand.IndexFileTimes _,UpkeepCommand.IndexChunks _ ->
                 true;
             case ObjectCommand.ImportObjects _,ObjectCommand.ImportPack _ -> true;
+            case UpkeepCommand.FillTotals _ -> true;
             case TieringCommand.CommitRecalls commit -> commit.versions().stream()
                     .anyMatch(version -> version.metachunk().location() instanceof Location.Inline);
             case StreamCommand.TakeSection take ->

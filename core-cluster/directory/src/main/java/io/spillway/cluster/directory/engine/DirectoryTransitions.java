@@ -22,6 +22,7 @@ import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Attempt;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
@@ -48,10 +49,14 @@ import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.TieringCommand.ReleaseIntents;
 import io.spillway.cluster.directory.TieringCommand.Repack;
 import io.spillway.cluster.directory.TieringCommand.Stay;
+import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.container.ContainerReads;
 
 /** The journal of transitions over the intent rows of the container files. */
 final class DirectoryTransitions implements Transitions {
+    /** A report waits about a second for this many commands. The next report continues the fill. */
+    private static final int MAX_FILL_PAGES = 50;
     /** Versions in one command: with the longest keys they still fit an entry of the log. */
     private static final int STAYS = 64;
     /** Of plans in one command: half of the smallest entry of the log. */
@@ -245,6 +250,20 @@ final class DirectoryTransitions implements Transitions {
     @Override
     public List<Cohort> cohorts(ContainerRef container, long after, int limit) throws ObjectStoreException {
         return router.read(container, reads -> reads.cohorts(after, limit));
+    }
+
+    @Override
+    public Optional<TierTotals> totals(ContainerRef container) throws ObjectStoreException {
+        if (!router.level().isAtLeast(FormatLevel.V26)) {
+            return Optional.empty();
+        }
+        Optional<TierTotals> totals = router.read(container, ContainerReads::tierTotals);
+        for (int page = 0; totals.isEmpty() && page < MAX_FILL_PAGES
+                && router.read(container, ContainerReads::tierTotalsNeedFill)
+                && router.propose(new UpkeepCommand.FillTotals(container)) instanceof Outcome.Done; page++) {
+            totals = router.read(container, ContainerReads::tierTotals);
+        }
+        return totals;
     }
 
     @Override

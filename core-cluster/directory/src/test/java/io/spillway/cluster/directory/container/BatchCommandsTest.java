@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -23,6 +24,7 @@ import io.spillway.cluster.api.transition.DueIntents;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.IntentId;
+import io.spillway.cluster.api.transition.TierTotals;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
@@ -30,6 +32,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.StreamCommand;
 import io.spillway.cluster.directory.TieringCommand;
+import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.engine.Writes;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.DirectoryCounters;
@@ -151,8 +154,40 @@ class BatchCommandsTest {
                 }
             }
             String journal = "SELECT DISTINCT tbl||quote(k1)||quote(k2) FROM journal"
-                    + " WHERE tbl NOT IN ('history_note','open_cohort') ORDER BY 1";
+                    + " WHERE tbl NOT IN ('history_note','open_cohort','move_total','pack_total') ORDER BY 1";
             assertThat(texts(bucket, journal)).isEqualTo(texts(single, journal));
+        }
+    }
+
+    @Test
+    void theTotalsEqualTheRowsAlthoughTheyChangeDuringTheFill() {
+        try (var old = new BatchedBucket(folder.resolve("old.db"), FormatLevel.V25)) {
+            List<CommitObject> first = old.tiered("first", 4);
+            List<CommitObject> singles = old.objects("single", 520);
+            old.importAll(singles);
+            old.plan(singles, TIER).forEach(intent -> old.commit(List.of(intent), intent.value()));
+            List<CommitObject> last = old.tiered("last", 4);
+            old.level = FormatLevel.V26;
+
+            for (int page = 0; page < 3; page++) {
+                assertThat(old.file.read(ContainerReads::tierTotals).isPresent()).isEqualTo(page == 2);
+                old.recall(old.fetch(List.of(first.get(page), last.get(page))));
+                old.importAll(old.objects("single", 2 * page + 1));
+                old.tiered("new" + page, 2);
+                old.apply(new UpkeepCommand.FillTotals(REF));
+            }
+
+            TierTotals totals = old.file.read(ContainerReads::tierTotals).orElseThrow();
+            assertThat(totals.moves()).hasSize(3).containsExactlyInAnyOrderElementsOf(
+                    old.file.read(reads -> reads.cohorts(0, 1000)).stream().map(TierTotals.Moves::of)
+                            .collect(Collectors.toMap(TierTotals.Moves::group, moves -> moves,
+                                    (a, b) -> new TierTotals.Moves(a.group(), a.intents() + b.intents(),
+                                            a.bytes() + b.bytes())))
+                            .values());
+            // Each pack of this test claims a length of one byte.
+            assertThat(totals.packs()).map(sum -> sum.versions() + " " + sum.liveBytes() + " " + sum.deadBytes())
+                    .isEqualTo(texts(old, "SELECT sum(versions)||' '||sum((versions>0)*(1-filled+live))||' '||"
+                            + "sum(filled-live) FROM pack"));
         }
     }
 

@@ -56,7 +56,7 @@ final class BatchedBucket implements AutoCloseable {
     final ContainerFile file;
     private final Random random = new Random(1);
     final Writes writes = new Writes(random);
-    private final FormatLevel level;
+    FormatLevel level;
     private long index;
     Instant time = NOW;
 

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.constantpool.StringEntry;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,11 @@ import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.group.WorkIndex;
+import io.spillway.cluster.directory.group.WorkQueries;
+import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.LoggedFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.ProgressHandler;
@@ -34,13 +40,13 @@ import org.sqlite.ProgressHandler;
 import static io.spillway.cluster.directory.container.BatchedBucket.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The cost of a bucket's statements follows the work, not the size of the archive. */
+/** The cost of the directory's statements follows the work, not the size of the archive. */
 class QueryPlanTest {
     /** These tables have a few rows, whatever the bucket holds. */
     private static final Set<String> SMALL = Set.of("container", "tag", "lifecycle", "brake", "review", "epoch",
             "stream",
-            "follower", "carried", "notification", "setting", "handoff", "fill", "holding", "protection",
-            "sqlite_schema", "CONSTANT");
+            "follower", "carried", "notification", "handoff", "fill", "holding", "protection",
+            "sqlite_schema", "CONSTANT", "pack_total", "namespace", "clock", "site");
     /** A step of a plan that reads a table or an index, from its start or from some key, without an end. */
     private static final Pattern WALK = Pattern
             .compile("SCAN ([a-zA-Z]\\w*)(?!\\w| VIRTUAL).*|SEARCH (\\w+) [^=<>]*[<>][^<>]*");
@@ -54,27 +60,50 @@ class QueryPlanTest {
         try (var bucket = new BatchedBucket(folder.resolve("bucket.db"), FormatLevel.V26);
                 Database file = bucket.file.logged().connect()) {
             moveAndRecall(bucket);
-            Set<String> statements = constantStatements();
-            for (Database used : connections(bucket)) {
-                ((Map<?, ?>) field(used, "prepared")).keySet().forEach(sql -> statements.add((String) sql));
-            }
-            Set<String> walks = new TreeSet<>();
-            int explained = 0;
-            for (String sql : statements) {
-                List<String> plan = plan(file, sql);
-                explained += plan.isEmpty() ? 0 : 1;
-                for (String step : plan) {
-                    Matcher walk = WALK.matcher(step);
-                    if (walk.matches() && !SMALL.contains(Objects.requireNonNullElse(walk.group(1), walk.group(2)))) {
-                        walks.add(sql.strip().replaceAll("\\s+", " ").replaceFirst("^SELECT [\\w., *]+? FROM ", "")
-                                + " -- " + step);
-                    }
+            assertReviewed(file, statements(ContainerFile.class, bucket.file.logged()), 200, "table-walks.txt");
+        }
+    }
+
+    @Test
+    void onlyReviewedStatementsWalkATableOfTheNamespace() throws Exception {
+        try (var namespace = NamespaceFile.open(folder.resolve("directory.db"), true, InstantSource.fixed(NOW));
+                Database file = namespace.logged().connect()) {
+            assertReviewed(file, statements(NamespaceFile.class, namespace.logged()), 50, "namespace-walks.txt");
+        }
+    }
+
+    @Test
+    void onlyReviewedStatementsWalkTheWorkIndex() throws Exception {
+        try (var index = WorkIndex.open(folder.resolve("group.db"), true); Database file = index.logged().connect()) {
+            // These queries build their statements at run time.
+            for (Method query : WorkQueries.class.getMethods()) {
+                if (query.getParameterCount() == 2) {
+                    query.invoke(index, Optional.empty(), 1);
                 }
             }
-            Path found = Files.write(Path.of("target", "table-walks.txt"), walks);
-            assertThat(explained).isGreaterThan(200);
-            assertThat(found).hasSameTextualContentAs(Path.of("src", "test", "resources", "table-walks.txt"));
+            assertReviewed(file, statements(WorkIndex.class, index.logged()), 5, "group-walks.txt");
         }
+    }
+
+    private static void assertReviewed(Database file, Set<String> statements, int minExplained, String reviewed)
+            throws Exception {
+        Set<String> walks = new TreeSet<>();
+        int explained = 0;
+        for (String sql : statements) {
+            List<String> plan = plan(file, sql);
+            explained += plan.isEmpty() ? 0 : 1;
+            for (String step : plan) {
+                Matcher walk = WALK.matcher(step);
+                if (walk.matches() && !SMALL.contains(Objects.requireNonNullElse(walk.group(1), walk.group(2)))) {
+                    walks.add(sql.strip().replaceAll("\\s+", " ").replaceFirst("^SELECT [\\w., *]+? FROM ", "")
+                            + " -- " + step);
+                }
+            }
+        }
+        Path found = Files.write(Path.of("target", reviewed), walks);
+
+        assertThat(explained).isGreaterThan(minExplained);
+        assertThat(found).hasSameTextualContentAs(Path.of("src", "test", "resources", reviewed));
     }
 
     @Test
@@ -88,8 +117,13 @@ class QueryPlanTest {
             for (int pack = 0; pack < archivedPacks; pack++) {
                 bucket.tiered((pack % 2 == 0 ? "a" : "z") + pack + "/", 32);
             }
+            // A journal that outgrows its bucket stops once, which must not fall into the measured move.
+            bucket.file.logged().write(file -> {
+                file.execute("DELETE FROM journal WHERE id<(SELECT max(id) FROM journal)");
+                return true;
+            });
             var steps = new AtomicLong();
-            for (Database used : connections(bucket)) {
+            for (Database used : connections(bucket.file.logged())) {
                 ProgressHandler.setHandler((Connection) field(used, "connection"), 1, new ProgressHandler() {
                     @Override
                     protected int progress() {
@@ -109,6 +143,7 @@ class QueryPlanTest {
         bucket.file.read(reads -> {
             assertThat(reads.openIntents(Optional.empty(), 100)).hasSize(10);
             assertThat(reads.dueIntents(Optional.empty(), 100, NOW).intents()).hasSize(10);
+            assertThat(reads.tierTotals()).isPresent();
             assertThat(reads.openCohorts(0, 100)).map(Cohort::intents).containsExactly(10L);
             assertThat(reads.candidates(objects.stream().map(object -> object.head().key()).toList()))
                     .allMatch(Optional::isPresent);
@@ -119,8 +154,17 @@ class QueryPlanTest {
     }
 
     /** One thread always gets the same reader. */
-    private static List<Database> connections(BatchedBucket bucket) {
-        return List.of(bucket.file.logged().write(writer -> writer), bucket.file.logged().read(reader -> reader));
+    private static List<Database> connections(LoggedFile file) {
+        return List.of(file.write(writer -> writer), file.read(reader -> reader));
+    }
+
+    /** Returns the constant statements of a package, and those that the file has executed. */
+    private static Set<String> statements(Class<?> inPackage, LoggedFile file) throws Exception {
+        Set<String> statements = constantStatements(inPackage);
+        for (Database used : connections(file)) {
+            ((Map<?, ?>) field(used, "prepared")).keySet().forEach(sql -> statements.add((String) sql));
+        }
+        return statements;
     }
 
     private static Object field(Database database, String name) throws ReflectiveOperationException {
@@ -129,11 +173,11 @@ class QueryPlanTest {
         return field.get(database);
     }
 
-    /** Finds the statements among the string constants of this package's classes. */
-    private static Set<String> constantStatements() throws IOException {
+    /** Finds the statements among the string constants of one package's classes. */
+    private static Set<String> constantStatements(Class<?> inPackage) throws IOException {
         Set<String> statements = new TreeSet<>();
         try (var classes = Files.newDirectoryStream(
-                Path.of("target", "classes", ContainerFile.class.getPackageName().replace('.', '/')))) {
+                Path.of("target", "classes", inPackage.getPackageName().replace('.', '/')))) {
             for (Path type : classes) {
                 for (var entry : ClassFile.of().parse(type).constantPool()) {
                     // A constant that ends with a space is the beginning of several statements.
