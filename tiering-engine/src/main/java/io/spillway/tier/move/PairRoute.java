@@ -55,15 +55,17 @@ public record PairRoute(Target from, Target source, Target destination, Target t
             }
             try {
                 if (keyWasUsed || !prepareEncryption(container, pack.object())) {
-                    return !pipeline.committer().journal().plan(container.ref(), live, cause, new Movement.Tier(
-                            to.name(), to.fingerprint(), to.storageClass(), Duration.ZERO, Optional.of(from.name())))
-                            .isEmpty();
+                    return planMoves(pipeline, container, live, cause);
                 }
                 boolean moved = copyAndCommit(pipeline.uploader(), container.ref(), pack, live);
                 reader.breaker().worked(destination);
                 return moved;
             } catch (CloudException e) {
                 reader.breaker().failed(destination, e);
+                if (e instanceof CloudException.Corrupt) {
+                    // The copy that was to stay may be the corrupt one. Ordinary moves write both copies again.
+                    return planMoves(pipeline, container, live, cause);
+                }
             }
         } catch (CloudException | IOException e) {
             if (e instanceof CloudException.Archived || e.getCause() instanceof CloudException.Archived) {
@@ -73,6 +75,12 @@ public record PairRoute(Target from, Target source, Target destination, Target t
             }
         }
         return false;
+    }
+
+    private boolean planMoves(MovePipeline pipeline, ContainerEntry container, List<Generation> live, Cause cause)
+            throws ObjectStoreException {
+        return !pipeline.committer().journal().plan(container.ref(), live, cause, new Movement.Tier(to.name(),
+                to.fingerprint(), to.storageClass(), Duration.ZERO, Optional.of(from.name()))).isEmpty();
     }
 
     /** Stores the account's key in the destination if the pack needs it. Returns false for unwanted plaintext. */
