@@ -37,7 +37,7 @@ final class FolderWalk {
     private static final int WINDOW = 2048;
     /** The names that one round may read from folders ahead; about 2 MB for each level of the tree. */
     private static final int NAMES_AHEAD = 20_000;
-    private static final int THREADS = 32;
+    private static final int THREADS = 64;
     /** Platform threads, because a hung share blocks them. Each walk uses at most {@link #THREADS}. */
     private static final Executor POOL = Executors
             .newCachedThreadPool(Thread.ofPlatform().daemon().name("walk-", 0).factory());
