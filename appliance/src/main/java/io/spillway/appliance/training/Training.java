@@ -89,7 +89,7 @@ public final class Training {
                 // As the launcher gives them, or half of the cache is of no use.
                 "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp",
                 System.getProperty("java.class.path"), TrainingCommands.class.getName(), work.toString(),
-                data.toString(), BUCKET).inheritIO().start();
+                data.toString(), BUCKET, s3.toString()).inheritIO().start();
         int code = asking.waitFor();
         if (code != 0) {
             throw new IOException("the commands ended with " + code);

@@ -26,7 +26,7 @@ final class TrainingCommands {
 
     private TrainingCommands() {}
 
-    /** @param arguments a folder for files, the data directory of the appliance, and a bucket with objects */
+    /** @param arguments a folder for files, the appliance's data directory, a bucket with objects, and the S3 URL */
     static void main(String[] arguments) throws IOException {
         Path work = Path.of(arguments[0]);
         Path policy = Files.writeString(work.resolve("policy.yaml"), POLICY);
@@ -49,6 +49,8 @@ final class TrainingCommands {
                 List.of("export", "share", work.resolve("files"), "--wait", "--yes"),
                 List.of("recall", "share", "--prefix=", "--wait", "--yes"),
                 List.of("recall", arguments[2], "--prefix=", "--wait", "--yes"),
+                List.of("import", "s3://share/local", "copy", "--endpoint", arguments[3], "--credentials",
+                        Path.of(arguments[1], "credentials"), "--wait", "--yes"),
                 List.of("backup", "create", "--to", "cold"), List.of("job", "list"))) {
             run(command, command.contains("version") ? List.of() : List.of("--data", arguments[1]));
         }

@@ -8,10 +8,10 @@ import java.util.Optional;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
-import io.spillway.cluster.api.transition.DirectPack;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.engine.RegistryDirectory;

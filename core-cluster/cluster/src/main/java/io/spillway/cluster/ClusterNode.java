@@ -20,6 +20,7 @@ import java.util.random.RandomGenerator;
 
 import io.spillway.cluster.account.ClientUse;
 import io.spillway.cluster.account.QuotaCheck;
+import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.name.NodeId;
@@ -27,7 +28,6 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.BatchReads;
 import io.spillway.cluster.api.object.ObjectFilters;
-import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectReader;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;

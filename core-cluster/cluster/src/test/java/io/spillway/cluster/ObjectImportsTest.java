@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
@@ -24,7 +25,6 @@ import io.spillway.cluster.api.object.BytesSource;
 import io.spillway.cluster.api.object.Checksum;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.MultipartUploads;
-import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectRef;

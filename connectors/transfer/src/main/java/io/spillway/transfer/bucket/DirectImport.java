@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.encryption.CipherFormat;
+import io.spillway.cluster.api.imports.DirectPack;
+import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.AgeClass;
-import io.spillway.cluster.api.transition.DirectPack;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
 import io.spillway.policy.Policy;

@@ -2,9 +2,9 @@ package io.spillway.transfer.bucket;
 
 import java.util.Optional;
 
+import io.spillway.cluster.api.imports.DirectPack;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.transition.DirectPack;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.TransferException;

@@ -3,8 +3,8 @@ package io.spillway.cluster.account;
 import java.util.concurrent.TimeUnit;
 
 import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.object.Authoriser;
-import io.spillway.cluster.api.object.ObjectImports;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;

@@ -14,7 +14,7 @@ public enum FormatLevel {
     V25(25),
     /**
      * Timelines that reveal a clone or a revert, and a history in commit order and at both sites, with notes on waves,
-     * wrong clocks and destroyed versions. Imports and recalls commit in batches, and open intents have an index.
+     * wrong clocks and destroyed versions. Imports and recalls commit in batches, imports write straight into packs, and open intents have an index.
      * Attributes are compact, backups are compressed, and each bucket keeps the sums of its moves and packs.
      */
     V26(26);

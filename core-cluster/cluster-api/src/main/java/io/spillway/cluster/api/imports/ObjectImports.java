@@ -1,4 +1,4 @@
-package io.spillway.cluster.api.object;
+package io.spillway.cluster.api.imports;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -8,7 +8,13 @@ import java.util.Set;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.transition.DirectPack;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectSource;
+import io.spillway.cluster.api.object.ObjectStat;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.object.ObjectWriter;
+import io.spillway.cluster.api.object.RequestContext;
+import io.spillway.cluster.api.object.SourceHistory;
 
 /**
  * Writes that keep the history of another system. Versions of a key are ordered by their arrival, whatever their times, so the
