@@ -48,7 +48,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     private static final int OBJECTS_PER_SCAN = 8192;
     private static final Duration SHORTEST_REST = Duration.ofMillis(50);
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
-    /** To count what is left is to read all open moves of a bucket; it takes a twentieth of the time at most. */
+    /** Counting the open recalls takes at most a twentieth of the time. */
     private static final int RESTS = 20;
     private static final Logger LOG = LoggerFactory.getLogger(RecallJobs.class);
 

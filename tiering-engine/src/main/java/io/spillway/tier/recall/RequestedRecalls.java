@@ -8,11 +8,13 @@ import java.util.Set;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
+import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.fault.Step;
@@ -88,14 +90,23 @@ public final class RequestedRecalls {
         return intent.cause() instanceof Cause.ByRequest(String id, var _) && id.equals(job.id());
     }
 
-    /** How many objects are on their way for the job. */
+    /** Counts the job's open recalls. It reads their cohorts, since thousands of intents share one. */
     long count(RecallJob job) throws ObjectStoreException {
-        return each(job, _ -> {});
+        return sumOverBuckets(job, bucket -> {
+            long open = 0;
+            List<Cohort> page = transitions.openCohorts(bucket, 0, PAGE);
+            while (!page.isEmpty()) {
+                open += page.stream().filter(cohort -> cohort.course().cause().names(job.id())
+                        && cohort.course().state() instanceof TransitionState.Open).mapToLong(Cohort::intents).sum();
+                page = transitions.openCohorts(bucket, page.getLast().number(), PAGE);
+            }
+            return open;
+        });
     }
 
     /** Gives up what is on its way for the job; answers how much there was. */
     long giveUp(RecallJob job) throws ObjectStoreException {
-        return each(job, intent -> {
+        return sumOverBuckets(job, bucket -> each(job, bucket, intent -> {
             if (intent.state() instanceof Abandonable state
                     && journal.advance(Step.ABANDON, intent,
                             state.abandon(RecallWriter.CANCELLED)) instanceof Transitions.Advance.Advanced
@@ -103,22 +114,26 @@ public final class RequestedRecalls {
                 // It remains in its target, where no rule could ever move or delete it.
                 transitions.stay(intent.container(), List.of(intent.generation()), clock.instant());
             }
-        });
+        }));
+    }
+
+    private interface BucketCounter {
+        long countIn(ContainerRef bucket) throws ObjectStoreException;
     }
 
     private interface Visitor {
         void intent(Intent intent) throws ObjectStoreException;
     }
 
-    private long each(RecallJob job, Visitor visitor) throws ObjectStoreException {
+    private long sumOverBuckets(RecallJob job, BucketCounter counter) throws ObjectStoreException {
         Optional<ContainerRef> selected = job.selection().bucket().map(ContainerEntry::ref);
-        long met = selected.isPresent() ? each(job, selected.get(), visitor) : 0;
+        long met = selected.isPresent() ? counter.countIn(selected.get()) : 0;
         List<ContainerRef> page = transitions.containersWithOpenIntents(Optional.empty(), PAGE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 // Segments may be in any bucket. The job's next round finds those that are passed over here.
                 try {
-                    met += selected.equals(Optional.of(container)) ? 0 : each(job, container, visitor);
+                    met += selected.equals(Optional.of(container)) ? 0 : counter.countIn(container);
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     if (selected.isEmpty()) {
                         throw e;

@@ -177,7 +177,7 @@ final class TransferRun {
                 ? transfer.itemsToCopy(progress.cursor(), excludes, progress.of(Phase.PLAN))
                 : transfer.items(progress.cursor(), excludes);
         Pass pass = new Pass();
-        try (OrderedPool pool = new OrderedPool(transfers.threads(transfer), transfers.sizer(transfer),
+        try (OrderedPool pool = new OrderedPool(transfers.threads(transfer), transfers.sizer(transfer, items),
                 (item, tally) -> {
                     throttle.check();
                     step.apply(item, tally);

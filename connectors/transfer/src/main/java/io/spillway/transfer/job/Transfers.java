@@ -23,6 +23,7 @@ import io.spillway.transfer.bucket.BucketWriter;
 import io.spillway.transfer.bucket.Forecast;
 import io.spillway.transfer.bucket.FreeSpace;
 import io.spillway.transfer.bucket.ImportLocks;
+import io.spillway.transfer.bucket.PacksAhead;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FolderExport;
@@ -65,10 +66,12 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
     }
 
     /** The lanes of an S3 source limit its workers instead. */
-    Optional<PoolSizer> sizer(Transfer transfer) {
+    Optional<PoolSizer> sizer(Transfer transfer, Transfer.Items items) {
+        // A pack alternates seconds of work with seconds on the line, which is too slow a rhythm for a tight pool.
+        int runnable = Hardware.here().cores() * (items instanceof PacksAhead ? 3 : 1);
         return transfer instanceof S3Import
                 ? Optional.empty()
-                : Optional.of(new PoolSizer(Hardware.here().cores(), threads));
+                : Optional.of(new PoolSizer(runnable, threads));
     }
 
     Survey survey(Transfer transfer) throws TransferException, ObjectStoreException {
