@@ -138,18 +138,20 @@ public final class DirectoryCloudStore implements CloudStore {
         folder.prove();
         try {
             String behind = FolderListing.behind(target.prefix(), after);
-            List<FolderListing.Found> found = new FolderListing(target.prefix() + prefix, behind, limit + 1)
-                    .below(folder.root());
             List<Listing.Item> items = new ArrayList<>();
-            Optional<ListCursor> next = Optional.empty();
-            for (FolderListing.Found one : found.subList(0, Math.min(limit, found.size()))) {
-                Optional<Listing.Item> item = item(one);
-                item.ifPresent(items::add);
-                if (found.size() > limit && item.isPresent()) {
-                    next = Optional.of(new ListCursor.AfterKey(item.get().key()));
+            boolean truncated = true;
+            // A page whose files have all vanished, or have no valid keys, gives no cursor and must not end the listing.
+            while (truncated && items.isEmpty()) {
+                List<FolderListing.Found> found = new FolderListing(target.prefix() + prefix, behind, limit + 1)
+                        .below(folder.root());
+                truncated = found.size() > limit;
+                for (FolderListing.Found file : found.subList(0, Math.min(limit, found.size()))) {
+                    item(file).ifPresent(items::add);
+                    behind = file.key();
                 }
             }
-            return new Listing(items, next);
+            return new Listing(items,
+                    truncated ? Optional.of(new ListCursor.AfterKey(items.getLast().key())) : Optional.empty());
         } catch (IOException e) {
             throw DirectoryExceptions.of("listing " + folder.root(), e);
         }

@@ -285,4 +285,13 @@ final class DirectoryCloudStoreTest {
         assertThat(store.stat(NEWEST).provesSameAs(stored)).isTrue();
         assertThat(store.uploads("", ListCursor.START, 10).uploads()).isEmpty();
     }
+
+    @Test
+    void aPageOfFilesWithoutValidKeysDoesNotEndTheListing() throws Exception {
+        put(1);
+        Files.createFile(root.resolve("1%FF.object"));
+        Files.createFile(root.resolve("1%fe.object"));
+
+        assertThat(store.list("", Listing.ListCursor.START, 1).items()).extracting(Listing.Item::key).containsExactly(KEY);
+    }
 }
