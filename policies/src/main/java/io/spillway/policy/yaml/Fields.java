@@ -131,7 +131,8 @@ public final class Fields {
     public static Optional<Long> bytes(String text) {
         Matcher size = SIZE.matcher(text);
         return size.matches()
-                ? Optional.ofNullable(UNITS.get(size.group(2))).map(unit -> unit * Long.parseLong(size.group(1)))
+                ? Optional.ofNullable(UNITS.get(size.group(2))).filter(unit -> Long.parseLong(size.group(1)) <= Long.MAX_VALUE / unit)
+.map(unit -> unit * Long.parseLong(size.group(1)))
                 : Optional.empty();
     }
 

@@ -61,6 +61,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
                     "$1 is full: moves wait", "Free space there, or use another target"),
             new AlarmKind(WARNING, "restores in (target \\S+)", "/targets",
                     "archived objects in $1 cannot be retrieved", "Check that its credentials may restore objects"),
+            new AlarmKind(WARNING, "restored copies in target \\S+", "/targets",
+                    "$0 remain, and are billed", "Probe the target, and check its delete permission"),
             new AlarmKind(WARNING, "settings of (target \\S+)", "/targets",
                     "$1 could delete or change tiered objects", "Change the setting at the provider"),
             new AlarmKind(WARNING, "audit of (target \\S+)", "/targets",
@@ -133,6 +135,8 @@ record AlarmKind(AlarmNotice.Severity severity, Pattern subject, String link, St
             new AlarmKind(CRITICAL, "copy of (bucket .+)", "/sites",
                     "an object of $1 cannot be read at this site", "Upload it again at the primary"),
             // Protection.
+            new AlarmKind(WARNING, "locks of protected (bucket (\\S+)) in (target \\S+)", "/protection/$2",
+                    "the history of $1 is not locked in $3", "Let the target's credentials set retention"),
             new AlarmKind(CRITICAL, "protection of (bucket (\\S+))", "/protection/$2",
                     "the recovery point of $1 is behind: losing this site would lose its newer writes", "Check the target and the line to it"),
             new AlarmKind(CRITICAL, "changes in (bucket (\\S+))", "/protection/$2",

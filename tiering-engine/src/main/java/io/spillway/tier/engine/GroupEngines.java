@@ -39,7 +39,7 @@ final class GroupEngines {
     /** Subjects of alarms that only further work on the same buckets clears. */
     private static final List<String> BUCKET_ALARMS = List.of("backup of bucket ", "old backups in ",
             "deleted objects in ",
-            "copies of objects in ", "object lock of bucket ", "restores in ");
+            "copies of objects in ", "object lock of bucket ", "restores in ", "locks of protected bucket ");
     /** With those, all that a group's leader reports. The root's leader derives the rest itself. */
     private static final List<String> NODE_ALARMS = List.of("target ", "room in ", "object ", "webhook ");
     /** What a node's last scan may take beyond its limit. */

@@ -21,6 +21,8 @@ class AlarmNoticeTest {
             objects without a copy              | critical | /nodes               | objects are lost
             inventory all of bucket abc         | warning  | /objects/abc/settings | cannot be delivered
             webhook w, missed events            | warning  | /settings/webhooks   | missed events for good
+            locks of protected bucket b in target t | warning | /protection/b     | not locked in target t
+            restored copies in target t         | warning  | /targets             | are billed
             something new                       | warning  | /alerts              | something new needs attention
             """)
     void similarSubjectsAreToldApart(String subject, String severity, String link, String effect) {
