@@ -34,9 +34,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
         "  spillway status",
         "%nIn a clone of the project, ./spillway demo shows all of this on real files."})
 public final class SpillwayCommand {
-    /** What picocli says of a command that needs a subcommand. */
-    private static final String VERB_MISSING = "Missing required subcommand";
-
     private SpillwayCommand() {}
 
     /** Runs what the words say, printing to these, and answers the exit code. */
@@ -75,7 +72,7 @@ public final class SpillwayCommand {
     private static int sayWhatIsWrong(ParameterException e, String[] arguments) {
         CommandLine command = e.getCommandLine();
         PrintWriter err = command.getErr();
-        if (String.valueOf(e.getMessage()).startsWith(VERB_MISSING)) {
+        if (lacksVerb(e)) {
             command.usage(err);
         } else {
             err.println("spillway: " + (e instanceof UnmatchedArgumentException unknown
@@ -120,5 +117,13 @@ public final class SpillwayCommand {
             command.getErr().flush();
             return code;
         }
+    }
+
+    /** Picocli reports a noun without its verb by the base exception, and other mistakes there by subclasses. */
+    private static boolean lacksVerb(ParameterException e) {
+        Object command = e.getCommandLine().getCommand();
+        return e.getClass() == ParameterException.class && e.getArgSpec() == null
+                && !e.getCommandLine().getSubcommands().isEmpty()
+                && !(command instanceof Callable<?> || command instanceof Runnable);
     }
 }

@@ -174,17 +174,17 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
             for (String secret : description.secrets().values()) {
                 message = message.replace(secret, MASK);
             }
-            throw new InvalidSetting(blamed(message), OPTION.matcher(message).replaceAll("$1"));
+            throw new InvalidSetting(settingAtFault(e), OPTION.matcher(message).replaceAll("$1"));
         }
     }
 
-    /** The setting that a message names as an option, or whose value it quotes. */
-    private String blamed(String message) {
-        return Stream.concat(
-                OPTION.matcher(message).results().map(option -> option.group(1))
-                        .filter(key -> kind.use(key).isPresent()),
-                description.settings().entrySet().stream()
-                        .filter(setting -> message.contains("\"" + setting.getValue() + "\"")).map(Map.Entry::getKey))
-                .findFirst().orElse("");
+    /** Returns the empty name if the refusal concerns the resource as a whole. */
+    private String settingAtFault(Exception refusal) {
+        Optional<String> option = switch (refusal) {
+            case TierException e -> e.option();
+            case InvalidTargetException e -> e.option();
+            default -> Optional.empty();
+        };
+        return option.filter(key -> kind.use(key).isPresent()).orElse("");
     }
 }

@@ -3,11 +3,16 @@ package io.spillway.tier.alarm;
 import java.time.Instant;
 
 /**
- * Something that a person has to look at.
+ * A condition that needs an operator's attention.
  *
- * @param subject what it is about, such as {@code target b2-archive}; there is one alarm of a subject at a time
- * @param message what happened and what can be done
- * @param since when it was first raised
- * @param times how often it has been raised since
+ * @param subject what the alarm concerns, such as {@code target b2-archive}; a subject has one alarm at a time
+ * @param message the cause and the remedy
+ * @param since when the alarm was first raised
+ * @param times how often it has been raised since then
+ * @param unreachable whether the subject is a target that does not respond, as opposed to one that refuses requests
  */
-public record Alarm(String subject, String message, Instant since, long times) {}
+public record Alarm(String subject, String message, Instant since, long times, boolean unreachable) {
+    public Alarm(String subject, String message, Instant since, long times) {
+        this(subject, message, since, times, false);
+    }
+}

@@ -55,6 +55,12 @@ public final class AlarmBook {
         }
     }
 
+    /** Raises the alarm of a target that does not respond. */
+    public synchronized void raiseUnreachable(String subject, String message) {
+        raise(subject, message);
+        standing.computeIfPresent(subject, (_, alarm) -> new Alarm(subject, message, alarm.since(), alarm.times(), true));
+    }
+
     /** Takes all alarms that the caller derives again at each check, and keeps the start time of each while it lasts. */
     public synchronized List<Alarm> sinceFirstSeen(List<Alarm> derived) {
         firstSeen.keySet().retainAll(derived.stream().map(Alarm::subject).toList());
@@ -156,7 +162,7 @@ public final class AlarmBook {
     private static Alarm together(List<Alarm> alike) {
         Alarm first = alike.getFirst();
         return new Alarm(line(first.subject()) + (alike.size() == 1 ? "" : " and " + (alike.size() - 1) + " more"),
-                line(first.message()), first.since(), alike.stream().mapToLong(Alarm::times).sum());
+                line(first.message()), first.since(), alike.stream().mapToLong(Alarm::times).sum(), first.unreachable());
     }
 
     /** An alarm is one row of a list, and clients choose the names in it. */

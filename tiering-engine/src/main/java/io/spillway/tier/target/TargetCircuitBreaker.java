@@ -1,13 +1,16 @@
 package io.spillway.tier.target;
 
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -203,7 +206,7 @@ public final class TargetCircuitBreaker {
             alarms.clear(subject(target));
             return true;
         } catch (CloudException e) {
-            alarms.raise(subject(target), message(e));
+            raiseAlarm(target, e);
             return false;
         }
     }
@@ -219,7 +222,7 @@ public final class TargetCircuitBreaker {
     private void pause(Target target, CloudException why, Duration atLeast, boolean denied) {
         State _ = states.compute(target.name(),
                 (_, old) -> paused(old == null ? State.GOOD : old, atLeast, denied));
-        alarms.raise(subject(target), message(why));
+        raiseAlarm(target, why);
     }
 
     private State paused(State old, Duration atLeast, boolean denied) {
@@ -238,5 +241,20 @@ public final class TargetCircuitBreaker {
 
     private String message(CloudException why) {
         return "paused" + here() + ": " + why.getMessage() + "; retrying automatically; moves are queued";
+    }
+
+    private void raiseAlarm(Target target, CloudException failure) {
+        if (isUnreachable(failure)) {
+            alarms.raiseUnreachable(subject(target), message(failure));
+        } else {
+            alarms.raise(subject(target), message(failure));
+        }
+    }
+
+    /** A target that sends an error response is reachable, and may still serve reads. */
+    private static boolean isUnreachable(CloudException failure) {
+        return (failure instanceof CloudException.Unavailable || failure instanceof CloudException.OutcomeUnknown)
+                && (failure.getCause() == null || Stream.iterate(failure.getCause(), Objects::nonNull, Throwable::getCause)
+                        .anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException));
     }
 }

@@ -154,7 +154,7 @@ public final class TargetWatch {
         // One that ends now clears its alarm behind this.
         names.forEach(name -> looks.computeIfPresent(name, (_, look) -> {
             if (nanos.getAsLong() - look.begun >= ALARMING.toNanos()) {
-                alarms.raise("target " + name,
+                alarms.raiseUnreachable("target " + name,
                         "does not answer" + breaker.here() + " since " + look.since.truncatedTo(ChronoUnit.SECONDS)
                                 + "; moves to and from it and reads of objects that are only there wait");
             }

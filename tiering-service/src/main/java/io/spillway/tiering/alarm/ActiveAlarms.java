@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,8 +22,6 @@ import io.spillway.tiering.target.admin.TargetAdministration;
 
 /** The one list of alarms that the status shows and alerts send. */
 public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, AccountKeys keys, Clock clock) {
-    /** How the connectors report a target that cannot be reached. One that refuses writes may still serve reads. */
-    private static final Pattern UNREACHABLE = Pattern.compile("no answer|not answer|not mounted|can be reached");
     private static final String TARGET = "target ";
 
     /** Worst first. */
@@ -54,7 +51,7 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
     }
 
     private AlarmNotice outage(Alarm alarm, Optional<Long> stranded) {
-        boolean unreachable = UNREACHABLE.matcher(alarm.message()).find();
+        boolean unreachable = alarm.unreachable();
         if (!unreachable && target(alarm).filter(targets.timelines()::isFenced).isPresent()) {
             // The target is readable, and its timeline's alarm has the remedy.
             return AlarmNotice.of(alarm).with(AlarmNotice.Severity.WARNING,

@@ -92,7 +92,7 @@ public final class TargetBudget implements AutoCloseable {
                 // As one that does not look like a limit at all.
             }
             throw new TierException("\"" + written
-                    + "\" is not a valid budget; write it like \"500GiB/day, 10TiB/month, 100000 calls/day\"; none lifts it");
+                    + "\" is not a valid budget; write it like \"500GiB/day, 10TiB/month, 100000 calls/day\"; none lifts it").forOption("budget");
         }
     }
 

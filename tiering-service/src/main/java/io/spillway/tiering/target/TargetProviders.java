@@ -93,7 +93,7 @@ public final class TargetProviders {
         TargetProvider provider = byType.get(type);
         if (provider == null) {
             throw new TierException("there is no type of target \"" + type + "\"; write --type with one of "
-                    + String.join(", ", byType.keySet()));
+                    + String.join(", ", byType.keySet())).forOption("type");
         }
         return provider;
     }

@@ -84,7 +84,7 @@ public final class TargetRateLimit {
         });
         if (own.containsKey(CALLS) && !own.getOrDefault(CALLS, "").matches("[1-9]\\d{0,5}")) {
             throw new TierException(
-                    "\"" + own.get(CALLS) + "\" is not a valid number of calls a second; write 1 to 999999, or none");
+                    "\"" + own.get(CALLS) + "\" is not a valid number of calls a second; write 1 to 999999, or none").forOption(CALLS);
         }
         return new TargetRateLimit(own);
     }
@@ -98,7 +98,7 @@ public final class TargetRateLimit {
             rates.add(rate(written.strip(), zone));
         }
         if (rates.stream().filter(rate -> rate.when().isEmpty()).count() > 1) {
-            throw new TierException("two rates of \"" + own.get(BANDWIDTH) + "\" hold at all times; " + REMEDY);
+            throw new TierException("two rates of \"" + own.get(BANDWIDTH) + "\" hold at all times; " + REMEDY).forOption(BANDWIDTH);
         }
         return rates;
     }
@@ -107,16 +107,16 @@ public final class TargetRateLimit {
         try {
             return ZoneId.of(written);
         } catch (ZoneRulesException e) {
-            throw new TierException("there is no time zone \"" + written + "\"; write one like Europe/Paris", e);
+            throw new TierException("there is no time zone \"" + written + "\"; write one like Europe/Paris", e).forOption("zone");
         } catch (DateTimeException e) {
-            throw new TierException("\"" + written + "\" is not a valid time zone; write one like Europe/Paris", e);
+            throw new TierException("\"" + written + "\" is not a valid time zone; write one like Europe/Paris", e).forOption("zone");
         }
     }
 
     private static Rate rate(String written, ZoneId zone) throws TierException {
         Matcher parts = RATE.matcher(written);
         if (!parts.matches()) {
-            throw new TierException("\"" + written + "\" is not a valid bandwidth; " + REMEDY);
+            throw new TierException("\"" + written + "\" is not a valid bandwidth; " + REMEDY).forOption(BANDWIDTH);
         }
         try {
             DataSize bytes = DataSize.parse(parts.group(1) + parts.group(2));
@@ -128,7 +128,7 @@ public final class TargetRateLimit {
             return new Rate(bytes.bytes(), when(parts, zone));
         } catch (IllegalArgumentException | DateTimeException e) {
             throw new TierException("\"" + written + "\" is not a valid bandwidth: " + e.getMessage() + "; " + REMEDY,
-                    e);
+                    e).forOption(BANDWIDTH);
         }
     }
 

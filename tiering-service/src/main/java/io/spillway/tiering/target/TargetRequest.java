@@ -121,12 +121,12 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             try {
                 bytes = DataSize.parse(size.get()).bytes();
             } catch (IllegalArgumentException e) {
-                throw new TierException("--pack-size " + size.get() + ": " + e.getMessage(), e);
+                throw new TierException("--pack-size " + size.get() + ": " + e.getMessage(), e).forOption(PACK_SIZE);
             }
             if (bytes < LEAST_PACK.bytes() || bytes > LARGEST_PACK.bytes()) {
                 throw new TierException(
                         "--pack-size is %s; choose %s to %s, or --pack-objects 1 for no packs".formatted(
-                                new DataSize(bytes), LEAST_PACK, LARGEST_PACK));
+                                new DataSize(bytes), LEAST_PACK, LARGEST_PACK)).forOption(PACK_SIZE);
             }
         }
         Optional<String> most = setting(PACK_OBJECTS);
@@ -135,7 +135,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             if (objects < 1 || objects > SharedPack.MOST) {
                 throw new TierException(
                         "--pack-objects " + most.get() + " is no number of objects; write one from 1 to "
-                                + SharedPack.MOST);
+                                + SharedPack.MOST).forOption(PACK_OBJECTS);
             }
         }
         return Map.of(PACK_SIZE, Long.toString(bytes), PACK_OBJECTS, Integer.toString(objects));
@@ -181,7 +181,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         String layout = setting(TargetOptions.LAYOUT).orElse("packs");
         if (!List.of("packs", "native").contains(layout)) {
             throw new TierException(
-                    "--layout " + layout + " is not valid; write --layout packs or --layout native");
+                    "--layout " + layout + " is not valid; write --layout packs or --layout native").forOption("layout");
         }
         return layout(settings);
     }
@@ -195,7 +195,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             if (setting(ENCRYPTION).filter("on"::equals).isPresent()) {
                 throw new TierException("target " + name
                         + " cannot have --layout native and --encryption on: other programs could not read what is"
-                        + " there. Add --encryption off, and names and data are stored as plaintext, or --layout packs");
+                        + " there. Add --encryption off, and names and data are stored as plaintext, or --layout packs").forOption("layout");
             }
             return Encryption.OFF;
         }
@@ -204,7 +204,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             case "off" -> Encryption.OFF;
             case "" -> usual;
             case String other -> throw new TierException(
-                    "--encryption " + other + " is not valid; write --encryption on or --encryption off");
+                    "--encryption " + other + " is not valid; write --encryption on or --encryption off").forOption("encryption");
         };
     }
 
@@ -213,7 +213,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         String wanted = setting(COMPRESSION).orElse("on");
         if (!wanted.equals("on") && !wanted.equals("off")) {
             throw new TierException(
-                    "--compression " + wanted + " is not valid; write --compression on or --compression off");
+                    "--compression " + wanted + " is not valid; write --compression on or --compression off").forOption("compression");
         }
         return wanted;
     }
@@ -227,7 +227,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
         for (String given : settings.keySet()) {
             if (setting(given).isPresent() && !COMMON.contains(given) && !keys.contains(given)) {
                 throw new TierException(
-                        "--" + given + " means nothing to a target of type " + type + "; leave it out");
+                        "--" + given + " means nothing to a target of type " + type + "; leave it out").forOption(given);
             }
         }
     }

@@ -99,7 +99,7 @@ public final class AzureTargetProvider implements TargetProvider {
         String sku = found.getOrDefault(TargetOptions.REDUNDANCY, UNKNOWN_SKU);
         if (sku.endsWith("ZRS") && tier(settings) == AzureTier.ARCHIVE) {
             throw new InvalidTargetException("the account is " + sku
-                    + ", which has no Archive tier; choose --class Cold, or an account with LRS, GRS or RA-GRS");
+                    + ", which has no Archive tier; choose --class Cold, or an account with LRS, GRS or RA-GRS").forOption("class");
         }
         found.computeIfAbsent(TargetOptions.REDUNDANCY,
                 _ -> known.isPresent() ? known.get().get(TargetOptions.REDUNDANCY) : UNKNOWN_SKU);
@@ -121,7 +121,7 @@ public final class AzureTargetProvider implements TargetProvider {
         Optional<String> endpoint = request.setting(TargetOptions.ENDPOINT);
         if (endpoint.isEmpty()) {
             return ofCredentials.orElseThrow(() -> new InvalidTargetException(
-                    "the credentials name no storage account; add --endpoint https://ACCOUNT.blob.core.windows.net"));
+                    "the credentials name no storage account; add --endpoint https://ACCOUNT.blob.core.windows.net").forOption("endpoint"));
         }
         AzureAddress given = AzureAddress.parse(endpoint.get(), "--endpoint");
         Optional<String> account = ofCredentials.flatMap(AzureAddress::account);
@@ -138,12 +138,12 @@ public final class AzureTargetProvider implements TargetProvider {
         String container = request.setting(TargetOptions.BUCKET).or(address::container).orElse("");
         if (!container.matches("(?=.{3,63}$)[a-z0-9]+(-[a-z0-9]+)*")) {
             throw new InvalidTargetException(
-                    "a target of type azure needs --bucket with the name of a container: 3 to 63 of a-z, 0-9 and single hyphens");
+                    "a target of type azure needs --bucket with the name of a container: 3 to 63 of a-z, 0-9 and single hyphens").forOption("bucket");
         }
         if (!address.container().orElse(container).equals(container)) {
             throw new InvalidTargetException(
                     "the URL names the container " + address.container().orElseThrow() + ", and --bucket names "
-                            + container + "; correct one of the two");
+                            + container + "; correct one of the two").forOption("bucket");
         }
         return container;
     }
@@ -156,7 +156,7 @@ public final class AzureTargetProvider implements TargetProvider {
             case "COLD", "GLACIER_IR" -> "GLACIER_IR";
             case "ARCHIVE", "GLACIER" -> "GLACIER";
             default -> throw new InvalidTargetException(
-                    "--class " + given + " is no access tier of Azure; write Hot, Cool, Cold or Archive");
+                    "--class " + given + " is no access tier of Azure; write Hot, Cool, Cold or Archive").forOption("class");
         };
     }
 

@@ -85,12 +85,12 @@ public final class DirectoryTargetProvider implements TargetProvider {
 
     private Map<String, String> settings(TargetOptions request, Marking marking) throws InvalidTargetException {
         if (!request.credentials().isEmpty()) {
-            throw new InvalidTargetException("a target of type directory takes no --credentials; leave them out");
+            throw new InvalidTargetException("a target of type directory takes no --credentials; leave them out").forOption("credentials");
         }
         if (request.setting(TargetOptions.LAYOUT).equals(Optional.of("native"))) {
             throw new InvalidTargetException(
                     "--layout native needs a target that keeps versions, and a folder keeps none; leave it"
-                            + " out, or take a bucket of S3 or B2");
+                            + " out, or take a bucket of S3 or B2").forOption("layout");
         }
         Path path = path(request);
         try {
@@ -107,7 +107,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
                             : e.getMessage()),
                     e);
         } catch (IllegalArgumentException e) {
-            throw new InvalidTargetException("--prefix " + request.prefix() + ": " + e.getMessage(), e);
+            throw new InvalidTargetException("--prefix " + request.prefix() + ": " + e.getMessage(), e).forOption("prefix");
         }
     }
 
@@ -119,7 +119,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
             Path theirs = Path.of(setting(other.getValue(), TargetOptions.PATH));
             if (!isApart(path, theirs)) {
                 throw new InvalidTargetException("--path " + path + " and the folder of target " + other.getKey() + ", "
-                        + theirs + ", are nested; use a folder beside it, or the same one with a --prefix");
+                        + theirs + ", are nested; use a folder beside it, or the same one with a --prefix").forOption("path");
             }
         }
     }
@@ -140,7 +140,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
             Path path = Path.of(given).normalize();
             if (!path.isAbsolute()) {
                 throw new InvalidTargetException(
-                        "--path " + given + " is not absolute; the appliance runs in another folder");
+                        "--path " + given + " is not absolute; the appliance runs in another folder").forOption("path");
             }
             Path real = timed(path, () -> real(path));
             for (Path folder : request.reserved()) {
@@ -148,15 +148,15 @@ public final class DirectoryTargetProvider implements TargetProvider {
                 if (real.startsWith(ours) || ours.startsWith(real)) {
                     throw new InvalidTargetException(
                             "--path " + path + (real.equals(path) ? "" : ", which is " + real + ",")
-                                    + " shares its folder with the appliance's own " + folder + "; take another");
+                                    + " shares its folder with the appliance's own " + folder + "; take another").forOption("path");
                 }
             }
             return path;
         } catch (IOException e) {
             throw new InvalidTargetException("--path " + given + " cannot be resolved: "
-                    + (e instanceof FileSystemException ? e : e.getMessage()) + "; use another path", e);
+                    + (e instanceof FileSystemException ? e : e.getMessage()) + "; use another path", e).forOption("path");
         } catch (InvalidPathException e) {
-            throw new InvalidTargetException("--path " + given + " is no path: " + e.getReason(), e);
+            throw new InvalidTargetException("--path " + given + " is no path: " + e.getReason(), e).forOption("path");
         }
     }
 

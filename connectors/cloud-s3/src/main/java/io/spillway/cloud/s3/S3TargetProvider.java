@@ -107,11 +107,11 @@ public final class S3TargetProvider implements TargetProvider {
                 .filter(given -> given).count();
         if (sources == 0) {
             throw new InvalidTargetException("a target of type s3 needs --credentials FILE, a file in AWS's form with "
-                    + ACCESS_KEY + " and " + SECRET_KEY + " under [default]; or --aws-profile NAME, or --aws-chain");
+                    + ACCESS_KEY + " and " + SECRET_KEY + " under [default]; or --aws-profile NAME, or --aws-chain").forOption("credentials");
         }
         if (sources > 1) {
             throw new InvalidTargetException(
-                    "give one of --credentials with access keys, --aws-profile and --aws-chain");
+                    "give one of --credentials with access keys, --aws-profile and --aws-chain").forOption("credentials");
         }
     }
 
@@ -162,7 +162,7 @@ public final class S3TargetProvider implements TargetProvider {
         String region = S3Detection.region(target(settings), access(settings, request::credentials));
         if (request.setting(TargetOptions.REGION).filter(given -> !given.equals(region)).isPresent()) {
             throw new InvalidTargetException("bucket " + settings.get(TargetOptions.BUCKET) + " is in region " + region
-                    + "; write --region " + region);
+                    + "; write --region " + region).forOption("region");
         }
         Map<String, String> located = new HashMap<>(settings);
         located.put(TargetOptions.REGION, region);
@@ -175,7 +175,7 @@ public final class S3TargetProvider implements TargetProvider {
                 && S3StorageClass.isArchive(new TargetSettings(settings).get(STORED_CLASS))) {
             throw new InvalidTargetException(
                     "this service's uploads are verified by reading them back, which an archive class"
-                            + " does not allow; choose another --class");
+                            + " does not allow; choose another --class").forOption("class");
         }
         Map<String, String> all = new HashMap<>(settings);
         if (!dialect.equals(S3Dialect.AWS)) {
@@ -236,7 +236,7 @@ public final class S3TargetProvider implements TargetProvider {
         try {
             return S3StorageClass.storedFor(shown);
         } catch (IllegalArgumentException e) {
-            throw new InvalidTargetException("--class " + shown + ": " + e.getMessage(), e);
+            throw new InvalidTargetException("--class " + shown + ": " + e.getMessage(), e).forOption("class");
         }
     }
 

@@ -236,7 +236,7 @@ public final class TargetAdministration {
                 settings.put(TargetProviders.FINGERPRINT, fingerprint);
             }
             if (layout == Layout.NATIVE && store.capabilities().versions() == Versions.NONE) {
-                throw new TierException("--layout native needs a target that keeps versions; " + VERSIONS);
+                throw new TierException("--layout native needs a target that keeps versions; " + VERSIONS).forOption("layout");
             }
             Owner owner = readOnly ? ownerOfOthers(store, known) : claim(store, known);
             if (request.setting(TargetOptions.DETECT).isPresent()) {
@@ -701,10 +701,10 @@ public final class TargetAdministration {
 
     private Owner ownerOfOthers(CloudStore store, Optional<TargetRecord> known) throws CloudException, TierException {
         Owner owner = TargetOwnership.of(store).owner().orElseThrow(() -> new TierException(
-                "it is no target of a Spillway node yet; add it at the primary site first, or leave out --read-only"));
+                "it is no target of a Spillway node yet; add it at the primary site first, or leave out --read-only").forOption("read-only"));
         if (owner.cluster().equals(cluster.value())
                 && known.filter(record -> TargetRequest.isReadOnly(record.settings())).isEmpty()) {
-            throw new TierException("it belongs to this site; leave out --read-only");
+            throw new TierException("it belongs to this site; leave out --read-only").forOption("read-only");
         }
         return owner;
     }

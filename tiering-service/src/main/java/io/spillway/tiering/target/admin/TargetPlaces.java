@@ -83,7 +83,7 @@ record TargetPlaces(TargetRecords records, OpenTargets open, TargetReferences us
     private static TierException notThere(String name, String what) {
         return new TierException("target " + name + " was not changed: " + what
                 + " not at the new endpoint, and a target's location cannot change;"
-                + " correct --endpoint, or add a new target and evacuate this one");
+                + " correct --endpoint, or add a new target and evacuate this one").forOption("endpoint");
     }
 
     private static boolean holds(Target target, RemoteObject object) throws CloudException {

@@ -47,11 +47,11 @@ public final class NetworkSettings {
             Route.Proxied proxy = Route.parse(given);
             if (proxy.login().isPresent()) {
                 throw new InvalidTargetException("--proxy holds a login, which would not be kept secret; write " + USER
-                        + " and " + PASSWORD + " into the file of --credentials");
+                        + " and " + PASSWORD + " into the file of --credentials").forOption("proxy");
             }
             return proxy.toString();
         } catch (IllegalArgumentException e) {
-            throw new InvalidTargetException("--proxy: " + e.getMessage() + ", or write none or environment", e);
+            throw new InvalidTargetException("--proxy: " + e.getMessage() + ", or write none or environment", e).forOption("proxy");
         }
     }
 
@@ -61,11 +61,11 @@ public final class NetworkSettings {
             if (certificates.size() > MOST_AUTHORITIES) {
                 throw new InvalidTargetException(
                         "--ca holds " + certificates.size() + " certificates; give only those of the"
-                                + " service's CA, " + MOST_AUTHORITIES + " at most");
+                                + " service's CA, " + MOST_AUTHORITIES + " at most").forOption("ca");
             }
             return Network.pem(certificates);
         } catch (IllegalArgumentException e) {
-            throw new InvalidTargetException("--ca: " + e.getMessage(), e);
+            throw new InvalidTargetException("--ca: " + e.getMessage(), e).forOption("ca");
         }
     }
 

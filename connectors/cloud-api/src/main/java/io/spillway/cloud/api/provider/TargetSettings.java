@@ -41,7 +41,7 @@ public record TargetSettings(Map<String, String> values) {
                     uri.getFragment()).toString();
         } catch (URISyntaxException e) {
             throw new InvalidTargetException(
-                    "--endpoint " + given + " is not a valid service address; write it as https://host[:port]", e);
+                    "--endpoint " + given + " is not a valid service address; write it as https://host[:port]", e).forOption("endpoint");
         }
     }
 }
