@@ -47,7 +47,7 @@ public record TargetOptions(String type, Map<String, String> settings, TargetCre
 
     public String required(String key, String example) throws InvalidTargetException {
         return setting(key).orElseThrow(() -> new InvalidTargetException(
-                "a target of type " + type + " needs --" + key + ", as in --" + key + " " + example));
+                "a target of type " + type + " needs --" + key + ", as in --" + key + " " + example).forOption(key));
     }
 
     /** Empty, or ending with a slash, however it was written. */
