@@ -19,7 +19,7 @@
     <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <!-- For the plain uploads that moves are compared with. -->
+    <!-- Creates and measures the buckets of MinIO over TLS. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>
       <exclusions>
@@ -33,7 +33,6 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>http-client-spi</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>regions</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sdk-core</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>erasure-codec</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

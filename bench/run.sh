@@ -53,7 +53,6 @@ fi
 if [[ " $* " =~ [\ ,=](tree|TREE)[\ ,] && $* != *--restic* ]]; then provide restic=0.18.1; fi
 
 exec "${isolated[@]}" "$java" -XX:+UseSerialGC -Xmx128m -XX:MaxDirectMemorySize=512m --enable-native-access=ALL-UNNAMED -cp "bench/target/*:bench/target/lib/*" \
-  --add-exports=java.base/jdk.internal.module=ALL-UNNAMED \
   io.spillway.bench.Bench measure --launcher ./spillway --work "${BENCH_WORK:-bench/target/work}" \
   --report bench/target/measurements --command "bench/run.sh $*" \
   --label "$(git describe --always --dirty 2>/dev/null || echo unknown)" "$@"

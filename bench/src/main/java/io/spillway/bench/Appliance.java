@@ -148,4 +148,15 @@ final class Appliance implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
     }
+
+    /** Returns the bytes that are alive in the heap after a full collection. */
+    long liveHeap() throws IOException, InterruptedException {
+        Process jcmd = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                String.valueOf(pid()), "GC.class_histogram").redirectErrorStream(true).start();
+        String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (jcmd.waitFor() != 0) {
+            throw new IOException("jcmd GC.class_histogram failed: " + histogram);
+        }
+        return Long.parseLong(Pattern.compile("Total +\\d+ +(\\d+)").matcher(histogram).results().findFirst().orElseThrow().group(1));
+    }
 }

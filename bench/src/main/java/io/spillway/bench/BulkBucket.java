@@ -26,9 +26,6 @@ import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.transition.Intent;
-import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.ContainerCommand;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
@@ -36,8 +33,6 @@ import io.spillway.cluster.directory.Directory.OperationId;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.ObjectHead;
-import io.spillway.cluster.directory.TieringCommand.Plan;
-import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.container.BulkCommit;
@@ -59,14 +54,6 @@ record BulkBucket(Path file, ContainerRef ref) {
     /** Writes so many objects, each so many times: first all, then all again. */
     void put(long objects, int times) {
         write(objects * times, objects, _ -> Stream.empty());
-    }
-
-    /** Writes objects that all wait for the same move as the one that waits there already. */
-    void putWaiting(long objects) {
-        Intent one = BulkCommit.waiting(file);
-        write(objects, objects, commit -> Stream.of(new PlanIntents(ref, one.cause(), one.movement(),
-                List.of(new Plan(new IntentId(commit.version().value()), new Generation(commit.head().key(),
-                        commit.version(), BYTES.length, commit.metachunks().getFirst().blocks().digest()))))));
     }
 
     private void write(long writes, long objects, Function<CommitObject, Stream<ContainerCommand>> then) {

@@ -32,30 +32,18 @@ final class MeasureCommand implements Callable<Integer> {
         FUNCTIONS,
         /** Many objects in one container. */
         MANY,
-        /** PUT and GET through Swift and S3, by turns. */
-        SWIFT,
         /** One large object through a small heap. */
         LARGE,
         /** Start and memory of an appliance at rest. */
         IDLE,
-        /** The erasure codec's back ends. */
-        CODEC,
-        /** Objects that move to a folder. */
-        TIER,
         /** What clients notice of a move. */
         USERS,
-        /** Large objects that move to S3, beside plain uploads. */
-        CLOUD,
         /** Transfers across a long line, beside rclone; only if asked for. */
         LINE,
         /** A real tree to the cloud and back, beside restic; only if asked for. */
         TREE,
         /** History, continuous protection, rollback and restore; only if asked for. */
         PROTECT,
-        /** How often S3 and B2 are called for many small objects. */
-        CALLS,
-        /** What versions cost those who do not ask for them. */
-        VERSIONS,
         /** PUT, listing and backup of a huge bucket beside a small one; only if asked for. */
         HUGE,
         /** Moves and recalls beside very many tiered objects; only if asked for. */
@@ -68,26 +56,10 @@ final class MeasureCommand implements Callable<Integer> {
         NODES,
         /** The work of a PUT on three, six and nine nodes; only if asked for. */
         SCALE,
-        /** PUT with and without 2 ms between three nodes; only if asked for. */
-        DISTANCE,
-        /** The longest pause with 4 GiB of live heap; only if asked for. */
-        PAUSES,
-        /** What an import costs a disk; only if asked for. */
-        FLUSHES,
-        /** Twelve slow disks beside one; only if asked for. */
-        VOLUMES,
         /** PUT and GET against MinIO; only if asked for. */
         MINIO,
         /** How fast the copies of a lost volume are made anew; only if asked for. */
         REPAIR,
-        /** The time to find the chunks of a lost volume; only if asked for. */
-        REVERSE,
-        /** Memory with very many objects that wait for their move; only if asked for. */
-        WAITING,
-        /** An import beside rclone; only if asked for. */
-        IMPORT,
-        /** Memory while very many files are imported; only if asked for. */
-        IMPORT_MEMORY,
         /** The plan of an import with 1 ms added to each file-system call. */
         IMPORT_WALK,
         /** A policy's first and repeated passes over one container; only if asked for, since to fill it takes long. */
@@ -106,15 +78,8 @@ final class MeasureCommand implements Callable<Integer> {
     private String command = "";
     @Option(names = "--label", defaultValue = "unknown", description = "what is measured, such as a commit")
     private String label = "";
-    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: all but LINE, TREE, PROTECT, POLICY, HUGE, ARCHIVE, BUCKETS, SITES, SWIFT, NODES, SCALE, DISTANCE, PAUSES, FLUSHES, VOLUMES, MINIO, REPAIR, REVERSE, WAITING, IMPORT, IMPORT_MEMORY, IMPORT_WALK, PAGES, MOUNT, FUNCTIONS, SOAK and EARLIER")
-    private Set<Part> parts = EnumSet
-            .complementOf(
-                    EnumSet.of(Part.POLICY, Part.HUGE, Part.BUCKETS, Part.SITES, Part.SWIFT, Part.NODES, Part.SCALE,
-                            Part.DISTANCE, Part.PAUSES, Part.FLUSHES, Part.VOLUMES,
-                            Part.MINIO, Part.REPAIR, Part.REVERSE,
-                            Part.WAITING, Part.IMPORT, Part.IMPORT_MEMORY, Part.IMPORT_WALK, Part.PAGES, Part.MOUNT,
-                            Part.FUNCTIONS,
-                            Part.EARLIER, Part.LINE, Part.TREE, Part.ARCHIVE, Part.PROTECT, Part.SOAK));
+    @Option(names = "--only", split = ",", description = "some of: ${COMPLETION-CANDIDATES}; default: SIZES, MANY, LARGE, IDLE and USERS")
+    private Set<Part> parts = EnumSet.of(Part.SIZES, Part.MANY, Part.LARGE, Part.IDLE, Part.USERS);
     @Mixin
     private LineOptions line = new LineOptions();
     @Mixin
@@ -127,7 +92,7 @@ final class MeasureCommand implements Callable<Integer> {
     private int protectSeconds;
     @Option(names = "--earlier", description = "for the part EARLIER: ./spillway of a checkout that was built")
     private Optional<Path> earlier = Optional.empty();
-    @Option(names = "--rclone", defaultValue = "rclone", description = "for the parts IMPORT and LINE: the program; default: ${DEFAULT-VALUE}")
+    @Option(names = "--rclone", defaultValue = "rclone", description = "for the part LINE: the program; default: ${DEFAULT-VALUE}")
     private Path rclone = Path.of("");
 
     @Option(names = "--minio", defaultValue = "minio", description = "for the parts MINIO, LINE, TREE and PROTECT: the server program; default: ${DEFAULT-VALUE}")
@@ -148,19 +113,16 @@ final class MeasureCommand implements Callable<Integer> {
     private int buckets;
     @Option(names = "--seconds", defaultValue = "10", description = "of each load of sizes, and of each quiet time of users; default: ${DEFAULT-VALUE}")
     private int seconds;
-    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY, CALLS, SITES and IMPORT, 20000 for REPAIR, 1000000 for VERSIONS, SOAK and IMPORT_MEMORY, 10000000 for POLICY, HUGE, ARCHIVE, REVERSE and WAITING")
+    @Option(names = "--objects", description = "in the one container; default: 100000 for MANY and SITES, 20000 for REPAIR, 1000000 for SOAK, 10000000 for POLICY, HUGE and ARCHIVE")
     private Optional<Long> objects = Optional.empty();
     @Option(names = "--large", defaultValue = "5GiB", description = "the large object; default: ${DEFAULT-VALUE}")
     private Size large = new Size(0);
-    @Option(names = "--moved", description = "objects that move; default: 100000 of 16 KiB for TIER, 10000 for ARCHIVE and 50000 for USERS, 16 of 64 MiB in each turn of CLOUD and for SITES, 4 of 256 MiB for IMPORT")
+    @Option(names = "--moved", description = "objects that move; default: 10000 for ARCHIVE, 50000 for USERS, and 16 of 64 MiB for SITES")
     private Optional<Long> moved = Optional.empty();
     @Option(names = "--warm-up", defaultValue = "180", description = "seconds of small requests before anything is measured; default: ${DEFAULT-VALUE}")
     private int warmUp;
     @Option(names = "--minutes", defaultValue = "150", description = "after which it gives up; default: ${DEFAULT-VALUE}")
     private int minutes;
-    @Option(names = "--disk-delay", defaultValue = "8", description = "milliseconds of a sync or read in the part VOLUMES; default: ${DEFAULT-VALUE}")
-    private int diskDelay;
-
     @Option(names = "--java-options", defaultValue = Launcher.AS_ON_2_GIB, description = "of the appliance in profile normal; default: ${DEFAULT-VALUE}")
     private String javaOptions = "";
 
@@ -215,37 +177,23 @@ final class MeasureCommand implements Callable<Integer> {
             case FUNCTIONS -> new FunctionRuns(bed);
             case MOUNT -> new FileSystems(bed, objects.orElse(10_000L));
             case PAGES -> new DashboardPages(bed, objects.orElse(1_000_000L));
-            case SWIFT -> new SwiftBesideS3(bed);
             case MANY -> new OneContainer(bed, objects.orElse(100_000L));
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);
-            case CODEC -> new Codec();
-            case TIER -> new MoveOut(bed, moved.orElse(100_000L));
             case USERS -> new BesideUsers(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
-            case CLOUD -> new CloudUploads(bed, moved.orElse(16L));
             case LINE -> new LineTransfers(line.smallProfile ? bed.small() : bed, line, minio, rclone, tree.profiler);
             case TREE -> new TreeTransfers(line.smallProfile ? bed.small() : bed, tree, line, minio);
             case PROTECT -> new Protection(bed, line.shape(), minio, protectRows, protectObjects,
                     Duration.ofSeconds(protectSeconds));
-            case CALLS -> new CloudCalls(bed, objects.orElse(100_000L));
-            case VERSIONS -> new Versions(bed, objects.orElse(1_000_000L));
             case HUGE -> new HugeBucket(bed, objects.orElse(10_000_000L), Duration.ofSeconds(seconds));
             case ARCHIVE -> new LargeArchive(bed, objects.orElse(10_000_000L), moved.orElse(10_000L));
             case BUCKETS -> new ManyBuckets(bed, buckets, Duration.ofSeconds(seconds));
             case SITES -> new SecondSite(bed, objects.orElse(100_000L), moved.orElse(16L));
             case NODES -> new SeveralNodes(bed, Duration.ofSeconds(seconds));
-            case DISTANCE -> new DistantNodes(bed);
-            case FLUSHES -> new ImportFlushes(bed, objects.orElse(3_000L));
-            case VOLUMES -> new SlowVolumes(bed, Duration.ofMillis(diskDelay), Duration.ofSeconds(seconds));
-            case PAUSES -> new CollectorPauses(bed);
             case SCALE -> new ScaleOut(bed, objects.orElse(3_240L));
-            case REVERSE -> new ReverseLookup(bed, objects.orElse(10_000_000L));
             case MINIO -> new MinioComparison(bed, minio, nodes, storagePolicy, encrypted, Duration.ofSeconds(seconds));
             case REPAIR -> new LostVolume(bed, objects.orElse(20_000L));
-            case WAITING -> new WaitingObjects(bed, objects.orElse(10_000_000L));
-            case IMPORT -> new Imports(bed, rclone, objects.orElse(100_000L), moved.orElse(4L));
             case IMPORT_WALK -> new SlowWalk(bed, tree.source);
-            case IMPORT_MEMORY -> new ImportMemory(bed, objects.orElse(1_000_000L));
             case SOAK -> new Soak(bed, objects.orElse(1_000_000L));
             case POLICY -> new RepeatedPass(bed, objects.orElse(10_000_000L));
         };

@@ -82,7 +82,7 @@ record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
     /** Reports the peak since the last call, and what a full collection leaves now. */
     void memory(String when, Report report) throws IOException, InterruptedException {
         report.add(new Figure("most RSS, " + when, "MiB", ProcessUsage.of(appliance.pid()).peakBytes() / MIB));
-        report.add(new Figure("live heap, " + when, "MiB", WaitingObjects.liveHeap(appliance) / MIB));
+        report.add(new Figure("live heap, " + when, "MiB", appliance.liveHeap() / MIB));
         ProcessUsage.forgetPeak(appliance.pid());
     }
 

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -16,8 +15,6 @@ import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-
-import io.spillway.cluster.api.digest.Digests;
 
 /** The operations of the load on one bucket of an S3 endpoint. Objects are named by number, in order. */
 record S3Load(URI endpoint, Credentials credentials, String bucket) {
@@ -53,31 +50,6 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
     /** Makes the bucket, whose objects are then kept by this storage policy. */
     void createBucketAs(String storagePolicy) throws IOException {
         createBucket("x-spillway-storage-policy:" + storagePolicy + "\r\n");
-    }
-
-    /** Has the bucket keep versions from now on. */
-    void keepVersions() throws IOException {
-        ByteBuffer enabled = StandardCharsets.UTF_8
-                .encode("<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
-        try (S3Connection connection = connect()) {
-            expect(200, connection.put("/" + bucket, "versioning=", enabled.remaining(), _ -> enabled));
-        }
-    }
-
-    /** Gives the bucket so many lifecycle rules. The last one expires what the load puts, after years; the others are for other keys. */
-    void expire(int rules) throws IOException {
-        StringBuilder text = new StringBuilder("<LifecycleConfiguration>");
-        for (int rule = 1; rule <= rules; rule++) {
-            text.append("<Rule><ID>rule-").append(rule).append("</ID><Filter><Prefix>")
-                    .append(rule == rules ? "object-" : "customer-" + rule + "/")
-                    .append("</Prefix></Filter><Status>Enabled</Status><Expiration><Days>3650</Days></Expiration></Rule>");
-        }
-        byte[] document = text.append("</LifecycleConfiguration>").toString().getBytes(StandardCharsets.UTF_8);
-        try (S3Connection connection = connect()) {
-            String digest = Base64.getEncoder().encodeToString(Digests.md5().digest(document));
-            expect(200, connection.put("/" + bucket, "lifecycle=", "Content-MD5: " + digest + "\r\n", document.length,
-                    _ -> ByteBuffer.wrap(document)));
-        }
     }
 
     Load.Client puts(Body body) {
@@ -150,17 +122,6 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
             long object = number % stored;
             expect(200, body.size(), connection.get(path(object), "", compared(body, object)));
             return body.size();
-        });
-    }
-
-    /** The same for the beginning of each object, whose last byte comes soon behind its first. */
-    Load.Client getsOfBeginnings(Body body, long stored, Size beginning) {
-        S3Connection connection = connect();
-        return client(connection, number -> {
-            long object = number % stored;
-            expect(206, beginning.bytes(),
-                    connection.getBeginning(path(object), beginning.bytes(), compared(body, object)));
-            return beginning.bytes();
         });
     }
 

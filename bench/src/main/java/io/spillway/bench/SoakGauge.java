@@ -31,7 +31,7 @@ enum SoakGauge {
         long pid = node.appliance().pid();
         Path data = node.appliance().data();
         return switch (this) {
-            case LIVE_HEAP_MIB -> WaitingObjects.liveHeap(node.appliance()) / MIB;
+            case LIVE_HEAP_MIB -> node.appliance().liveHeap() / MIB;
             case RSS_MIB -> ProcessUsage.of(pid).residentBytes() / MIB;
             case THREADS -> Objects.requireNonNull(new File("/proc/" + pid + "/task").list()).length;
             case DESCRIPTORS -> Objects.requireNonNull(new File("/proc/" + pid + "/fd").list()).length;

@@ -39,8 +39,10 @@ final class SteppedClock {
         try (InputStream text = Objects.requireNonNull(SteppedClock.class.getResourceAsStream("stepped-clock.c"))) {
             Files.copy(text, source);
         }
-        Imports.run(new ProcessBuilder("cc", "-O2", "-shared", "-fPIC",
-                "-DSTEPS=\"" + file + "\"", "-o", library.toString(), source.toString(), "-ldl"));
+        if (Programs.start(new ProcessBuilder("cc", "-O2", "-shared", "-fPIC",
+                "-DSTEPS=\"" + file + "\"", "-o", library.toString(), source.toString(), "-ldl").inheritIO()).waitFor() != 0) {
+            throw new IOException("cc could not build the stepped clock; its messages are above");
+        }
     }
 
     /** Returns a launcher whose processes follow this clock. */

@@ -14,7 +14,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.spillway.bench.Measurement.Figure;
-import io.spillway.bench.cloud.B2Simulator;
 import io.spillway.bench.cloud.S3Fake;
 
 /**
@@ -70,13 +69,6 @@ final class Tier {
                 "--endpoint", s3.endpoint().toString(), "--credentials", credentials.toString()));
     }
 
-    /** The simulator of B2 as the target. */
-    static Tier toB2(Launcher launcher, Path data, Path folder, B2Simulator b2)
-            throws IOException, InterruptedException {
-        return of(launcher, data, folder, List.of("--type", "b2", "--bucket", B2Simulator.BUCKET, "--endpoint",
-                b2.endpoint().toString(), "--credentials", b2.credentials(folder.resolve("credentials")).toString()));
-    }
-
     /** What any command takes that only asks the appliance something: the start of its virtual machine, mostly. */
     double secondsOfACommand() throws IOException, InterruptedException {
         long begin = System.nanoTime();
@@ -96,12 +88,6 @@ final class Tier {
     /** Reads every object, and moves none. */
     Run plan(String bucket) throws IOException, InterruptedException {
         return measured(PLANNED, List.of("policy", "plan", policy(bucket, "").toString(), "--json"));
-    }
-
-    /** Returns when all objects are in the target and their local bytes are let go. */
-    Run moveEverything(String bucket) throws IOException, InterruptedException {
-        apply(bucket, "");
-        return runPolicy(bucket);
     }
 
     /** Runs the bucket's active policy, and waits for its moves and releases. */
