@@ -23,8 +23,11 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateTable;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.functions.api.UsageSource;
 
 /**
@@ -36,7 +39,12 @@ public final class UsageLedger implements StateTable {
     private static final String BYTE_MONTHS = "+byte-months";
     private static final String ACCRUED = "+cost";
     private static final String ABSORBED = "^absorbed";
-    private static final String PREFIX = StateKind.USAGE_LEDGER.prefix();
+    private static final RowCodec<List<Map.Entry<Item, Sample>>> ROWS = RowLayout.USAGE.ofLines(
+            row -> Map.entry(new Item(row.text("account"), row.text("place"), row.text("policy"), row.text("currency")),
+                    Sample.parse(row.text("sample"))),
+            line -> List.of(line.getKey().account, line.getKey().place, line.getKey().policy, line.getKey().currency,
+                    line.getValue().line()));
+    private static final String PREFIX = ROWS.prefix();
     /** Keeps a row well within a log entry. */
     private static final int PER_ROW = 100;
     private static final int MONTHS = 13;
@@ -87,17 +95,16 @@ public final class UsageLedger implements StateTable {
     }
 
     private void store(YearMonth month, Map<Item, Sample> lines, Consumer<Item> writing) throws ObjectStoreException {
-        Set<String> surplus = new TreeSet<>(rows.all(PREFIX + month + "/").keySet());
+        Set<String> surplus = new TreeSet<>(pages(month).ids());
         int number = 0;
         for (var row : lines.entrySet().stream().gather(Gatherers.windowFixed(PER_ROW)).toList()) {
-            String name = String.format(Locale.ROOT, "%s%s/%05d", PREFIX, month, number++);
+            String name = String.format(Locale.ROOT, "%05d", number++);
             row.forEach(line -> writing.accept(line.getKey()));
-            rows.keep(name, row.stream().map(line -> line.getKey().text() + "\t" + line.getValue().line())
-                    .collect(Collectors.joining("\n")));
+            pages(month).put(name, row);
             surplus.remove(name);
         }
         for (String name : surplus) {
-            rows.forget(name);
+            pages(month).delete(name);
         }
     }
 
@@ -121,7 +128,7 @@ public final class UsageLedger implements StateTable {
     public synchronized void write(NamespaceName namespace, String id, Optional<String> value)
             throws ObjectStoreException {
         YearMonth month = YearMonth.parse(NamespaceName.local(id));
-        Map<Item, Sample> theirs = parse(value.stream());
+        Map<Item, Sample> theirs = byItem(value.stream().map(text -> ROWS.decode(id, text)));
         theirs.keySet().removeIf(item -> !namespace.contains(item.account));
         Map<Item, Sample> lines = load(month);
         if (isOver(month)) {
@@ -147,7 +154,7 @@ public final class UsageLedger implements StateTable {
             return;
         }
         Map<Item, Sample> lines = load(month);
-        parse(Stream.of(value)).forEach((item, theirs) -> {
+        byItem(Stream.of(ROWS.decode(id, value))).forEach((item, theirs) -> {
             Sample ours = lines.getOrDefault(item, new Sample(theirs.at(), Map.of()));
             Map<String, Double> values = new HashMap<>(ours.values());
             if (namespace.contains(item.account) && values.put(ABSORBED, 1.0) == null) {
@@ -210,14 +217,16 @@ public final class UsageLedger implements StateTable {
     }
 
     private Map<Item, Sample> load(YearMonth month) {
-        return parse(new TreeMap<>(rows.all(PREFIX + month + "/")).values().stream());
+        return byItem(pages(month).all().values().stream());
     }
 
-    private static Map<Item, Sample> parse(Stream<String> texts) {
+    private TypedTable<List<Map.Entry<Item, Sample>>> pages(YearMonth month) {
+        return ROWS.under(month + "/").in(rows);
+    }
+
+    private static Map<Item, Sample> byItem(Stream<List<Map.Entry<Item, Sample>>> pages) {
         Map<Item, Sample> lines = new LinkedHashMap<>();
-        texts.flatMap(String::lines)
-                .map(line -> line.split("\t"))
-                .forEach(cells -> lines.put(new Item(cells[0], cells[1], cells[2], cells[3]), Sample.parse(cells[4])));
+        pages.flatMap(List::stream).forEach(line -> lines.put(line.getKey(), line.getValue()));
         return lines;
     }
 

@@ -38,7 +38,7 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
     private JobView view(AuditReport report) {
         String target = NamespaceName.local(report.target());
         AuditJobs jobs = engine.auditor().jobs();
-        Optional<JobOrder> order = jobs.find(AuditJobs.id(report.target()));
+        Optional<JobOrder> order = jobs.findOrder(AuditJobs.id(report.target()));
         JobView view = new JobView("audit:" + target, "audit", "target " + target,
                 order.filter(JobOrder::isPaused).isPresent()
                         ? JobState.PAUSED
@@ -52,5 +52,10 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
         report.troubles().forEach(trouble -> view.failures(trouble.objects(),
                 "remote objects that are " + JobView.name(trouble.cause())));
         return view;
+    }
+
+    @Override
+    public List<JobView> unreadable() {
+        return JobView.unreadable(engine.auditor().jobs(), "audit");
     }
 }

@@ -59,6 +59,7 @@ class BackgroundJobController {
         for (JobSource source : sources) {
             if (kind == null || source.kinds().contains(kind)) {
                 jobs.addAll(source.list(RequestNamespace.current()));
+                jobs.addAll(unreadable(source));
             }
         }
         List<Reading> readings = activity.list();
@@ -114,7 +115,8 @@ class BackgroundJobController {
         } catch (Refused | IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.CONFLICT, e.getMessage());
         }
-        return require(before.id()).answer(activity.list());
+        // A cancelled unreadable job has no row any more.
+        return (before.id().startsWith(JobView.UNREADABLE) ? before : require(before.id())).answer(activity.list());
     }
 
     private JobView require(String id) throws ObjectStoreException {
@@ -122,7 +124,15 @@ class BackgroundJobController {
                 "there is no job " + id + "; see: spillway job list"));
     }
 
+    private static List<JobView> unreadable(JobSource source) {
+        return RequestNamespace.current().isDefault() ? source.unreadable() : List.of();
+    }
+
     private Optional<JobView> find(String id) throws ObjectStoreException {
+        if (id.startsWith(JobView.UNREADABLE)) {
+            return sources.stream().flatMap(source -> unreadable(source).stream()).filter(job -> job.id().equals(id))
+                    .findFirst();
+        }
         NamespaceName namespace = RequestNamespace.current();
         // Alarms name targets and buckets with their namespace.
         String local = id.replace(":" + namespace.prefix(), ":");

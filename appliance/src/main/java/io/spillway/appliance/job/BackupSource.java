@@ -31,4 +31,9 @@ record BackupSource(BackupScheduler backups) implements JobSource {
                         .toList())
                 .failures(run.failedCheck().map(reason -> "the restore check failed: " + reason).stream().toList());
     }
+
+    @Override
+    public List<JobView> unreadable() {
+        return JobView.unreadable(backups, "backup");
+    }
 }

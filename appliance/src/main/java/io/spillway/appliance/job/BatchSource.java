@@ -31,4 +31,10 @@ record BatchSource(FunctionTriggers triggers) implements JobSource {
                 .of(batch.total().objects())
                 .failures(at.failed(), "objects that became dead letters");
     }
+
+    @Override
+    public List<JobView> unreadable() {
+        return triggers.all().stream().flatMap(function -> JobView.unreadable(function.batches(), "batch").stream())
+                .toList();
+    }
 }

@@ -27,4 +27,9 @@ record EvacuationSource(EvacuationJobs jobs) implements JobSource {
                 .done(job.total() - job.left(), "object").of(job.total())
                 .meters(new TransferId(TransferId.Kind.EVACUATION, job.id(), "")::equals);
     }
+
+    @Override
+    public List<JobView> unreadable() {
+        return JobView.unreadable(jobs, "evacuation");
+    }
 }

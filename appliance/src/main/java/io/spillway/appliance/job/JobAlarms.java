@@ -30,6 +30,7 @@ public final class JobAlarms {
     /** These kinds raise alarms that say more. */
     private static final Set<String> WITH_OWN_ALARMS = Set.of("import", "export", "backup", "salvage", "policy");
 
+    private final List<JobSource> allSources;
     private final List<JobSource> sources;
     private final AlarmBook alarms;
     private final Clock clock;
@@ -37,6 +38,7 @@ public final class JobAlarms {
     private final Map<String, Instant> lastInOrder = new HashMap<>();
 
     JobAlarms(List<JobSource> sources, AlarmBook alarms, Clock clock) {
+        this.allSources = sources;
         this.sources = sources.stream().filter(source -> !WITH_OWN_ALARMS.containsAll(source.kinds())).toList();
         this.alarms = alarms;
         this.clock = clock;
@@ -56,6 +58,9 @@ public final class JobAlarms {
                     gone.clear();
                 }
             }
+        }
+        if (namespaces.contains(NamespaceName.DEFAULT)) {
+            allSources.forEach(source -> source.unreadable().forEach(job -> gone.remove(raiseUnreadable(job))));
         }
         gone.forEach(alarms::clear);
         lastInOrder.keySet().removeAll(gone);
@@ -85,5 +90,13 @@ public final class JobAlarms {
             subjects.add(subject);
         }
         return subjects;
+    }
+
+    /** Raises an alarm that lasts as long as the job's row is unreadable, and returns its subject. */
+    private String raiseUnreadable(JobView job) {
+        String subject = "job " + job.id();
+        lastInOrder.putIfAbsent(subject, clock.instant());
+        alarms.raise(subject, job.answer(List.of()).problem() + ". To delete it: spillway job cancel " + job.id());
+        return subject;
     }
 }

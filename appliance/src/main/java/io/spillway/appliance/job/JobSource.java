@@ -18,4 +18,9 @@ interface JobSource {
     default Optional<JobView> find(NamespaceName namespace, String id) throws ObjectStoreException {
         return list(namespace).stream().filter(job -> job.id().equals(id)).findFirst();
     }
+
+    /** Lists the jobs whose rows cannot be decoded. Their namespace is unknown, so the default namespace shows them. */
+    default List<JobView> unreadable() {
+        return List.of();
+    }
 }

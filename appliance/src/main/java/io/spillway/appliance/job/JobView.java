@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A snapshot of one job, with the actions that it accepts in that state. It lives for one request. */
 final class JobView {
-
     /** Throws the feature's own refusal if the job has changed since the snapshot. */
     interface Change {
         void make() throws Exception;
@@ -38,6 +37,9 @@ final class JobView {
     interface RateLimit {
         void set(long bytesPerSecond) throws Exception;
     }
+
+    /** Begins the ID of a job whose row cannot be decoded. */
+    static final String UNREADABLE = "unreadable:";
 
     private final String id;
     private final String kind;
@@ -74,6 +76,22 @@ final class JobView {
                 .filter(action -> runner.outcome(job, action).filter(next -> next != job.state()).isPresent())
                 .forEach(action -> view.actions.put(action, () -> runner.control(job.id(), action)));
         return view;
+    }
+
+    /** Shows each unreadable row of a runner as a failed job. Cancelling that job deletes the row. */
+    static List<JobView> unreadable(JobRunner<?> runner, String kind) {
+        List<JobView> views = new ArrayList<>();
+        runner.unreadable().forEach((id, error) -> {
+            var view = new JobView(UNREADABLE + error.row().replace('/', ':'), kind, "unreadable row " + error.row(),
+                    JobState.FAILED);
+            views.add(view.problem(Optional.ofNullable(error.getMessage())).on(JobAction.CANCEL, () -> {
+                runner.deleteUnreadable(id);
+                view.state = JobState.CANCELLED;
+                view.problem = null;
+                view.actions.clear();
+            }, JobState.FAILED));
+        });
+        return views;
     }
 
     String id() {

@@ -60,4 +60,10 @@ record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements
                                 ? "objects that could not be fetched"
                                 : "copies that stay, because the local one is damaged");
     }
+
+    @Override
+    public List<JobView> unreadable() {
+        return Stream.concat(JobView.unreadable(rollbacks, "rollback").stream(),
+                JobView.unreadable(engine.protector().copies(), "refetch").stream()).toList();
+    }
 }

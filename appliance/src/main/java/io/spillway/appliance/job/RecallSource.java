@@ -37,4 +37,9 @@ record RecallSource(Recalls recalls) implements JobSource {
                 .of(job.objects())
                 .failures(state == JobState.DONE ? job.left() : 0, "objects that were not recalled");
     }
+
+    @Override
+    public List<JobView> unreadable() {
+        return JobView.unreadable(recalls.jobs(), "recall");
+    }
 }

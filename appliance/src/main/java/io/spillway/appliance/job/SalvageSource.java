@@ -37,4 +37,9 @@ record SalvageSource(ClusterMembership nodes) implements JobSource {
                 .forEach(result -> view.failures(status.count(result), result.label()));
         return view.findings(status.findings());
     }
+
+    @Override
+    public List<JobView> unreadable() {
+        return JobView.unreadable(nodes.cluster().salvages(), "salvage");
+    }
 }

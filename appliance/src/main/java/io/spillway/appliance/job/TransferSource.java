@@ -43,4 +43,9 @@ record TransferSource(TransferRequests requests) implements JobSource {
                 ? view
                 : view.limit(job.rate(), rate -> jobs.limit(job.id(), TransferRequests.rate(rate)));
     }
+
+    @Override
+    public List<JobView> unreadable() {
+        return JobView.unreadable(requests.jobs(), "import");
+    }
 }

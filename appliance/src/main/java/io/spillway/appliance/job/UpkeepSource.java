@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 import io.micronaut.context.annotation.Requires;
@@ -11,6 +12,7 @@ import io.spillway.cluster.api.job.JobOrder;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.state.UnreadableRowException;
 import io.spillway.cluster.upkeep.Balancer;
 import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.cluster.upkeep.Job;
@@ -35,13 +37,23 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
 
     @Override
     public List<JobView> list(NamespaceName namespace) {
-        return nodes.cluster().upkeep().progress().entrySet().stream().map(job -> view(job.getKey(), job.getValue()))
-                .toList();
+        return nodes.cluster().upkeep().progress().entrySet().stream()
+                .map(job -> viewOrError(job.getKey(), job.getValue())).toList();
+    }
+
+    /** Shows the job as blocked if a node's progress is unreadable, since the other nodes' counts would omit losses. */
+    private JobView viewOrError(String name, Job.Progress here) {
+        try {
+            return view(name, here);
+        } catch (UnreadableRowException e) {
+            return new JobView(name, "upkeep", TITLES.getOrDefault(name, name), JobState.RUNNING)
+                    .problem(Optional.ofNullable(e.getMessage())).blockedIf(true);
+        }
     }
 
     private JobView view(String name, Job.Progress here) {
         UpkeepJobs upkeep = nodes.cluster().upkeep();
-        JobOrder order = upkeep.find(name).orElseThrow();
+        JobOrder order = upkeep.findOrder(name).orElseThrow();
         boolean repairs = name.equals(Repair.NAME);
         List<Job.Progress> runs = repairs ? nodes.cluster().repair().counted().stream().toList() : runs(name, here);
         ToLongFunction<String> sum = what -> runs.stream().mapToLong(run -> run.count(what)).sum();
@@ -79,5 +91,10 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
         }
         runs.put(nodes.self(), here);
         return runs.values().stream().filter(run -> !run.reason().isEmpty()).toList();
+    }
+
+    @Override
+    public List<JobView> unreadable() {
+        return JobView.unreadable(nodes.cluster().upkeep(), "upkeep");
     }
 }

@@ -5,6 +5,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.appliance.text.GeneratedDocument;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StatePlace;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,19 @@ class StateDocumentTest {
         new GeneratedDocument("state.md", getClass()).checkTable("table of state",
                 "| State | Belongs to | Secret | After a restore | Second site |\n|---|---|---|---|---|\n"
                         + Stream.of(StateKind.values()).map(StateDocumentTest::row).collect(Collectors.joining()));
+    }
+
+    @Test
+    void theLayoutsAreThoseOfTheCatalogue() throws IOException {
+        new GeneratedDocument("state.md", getClass()).checkTable("table of layouts",
+                "| Row | Notation | Fields |\n|---|---|---|\n" + Stream.of(StateKind.values())
+                        .flatMap(kind -> kind.layouts().stream()).map(StateDocumentTest::layoutRow)
+                        .collect(Collectors.joining()));
+    }
+
+    private static String layoutRow(RowLayout layout) {
+        return "| `%s` | %s | %s |\n".formatted(layout.pattern(), layout.notation(),
+                layout.fields().isEmpty() ? "" : "`" + String.join(" ", layout.fields()) + "`");
     }
 
     private static String row(StateKind kind) {

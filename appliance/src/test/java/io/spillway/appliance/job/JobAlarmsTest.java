@@ -6,8 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.appliance.tier.SetClock;
+import io.spillway.cluster.api.job.JobAction;
+import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.job.JobState;
+import io.spillway.cluster.api.job.RecurringJobs;
 import io.spillway.cluster.api.name.NamespaceName;
+import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.line.pace.Throttle;
 import io.spillway.tier.alarm.AlarmBook;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +22,21 @@ class JobAlarmsTest implements JobSource {
     private final SetClock clock = new SetClock(Instant.parse("2026-12-24T18:00:00Z"));
     private final AlarmBook book = new AlarmBook(clock);
     private final JobAlarms alarms = new JobAlarms(List.of(this), book, clock);
+    private final KeptTexts rows = new KeptTexts.InMemoryTexts();
+    private final RecurringJobs runner = new RecurringJobs("upkeep", new JobRunner.Host(rows, () -> true, clock)) {
+        @Override
+        protected List<String> ids() {
+            return List.of("repair");
+        }
+
+        @Override
+        protected Duration interval(String id) {
+            return Duration.ofDays(1);
+        }
+
+        @Override
+        protected void pass(String id, Throttle throttle) {}
+    };
     private List<JobView> jobs = List.of();
 
     @Override
@@ -27,6 +47,11 @@ class JobAlarmsTest implements JobSource {
     @Override
     public List<JobView> list(NamespaceName namespace) {
         return jobs;
+    }
+
+    @Override
+    public List<JobView> unreadable() {
+        return JobView.unreadable(runner, "upkeep");
     }
 
     private JobView job(String id, JobState state) {
@@ -59,5 +84,18 @@ class JobAlarmsTest implements JobSource {
         JobView again = job("2", JobState.FAILED);
         assertThat(alarmsAfter(Duration.ZERO, again, failed)).hasSize(1);
         assertThat(alarmsAfter(Duration.ofDays(3), again, failed)).isEmpty();
+    }
+
+    @Test
+    void anUnreadableRowRaisesAnAlarmUntilItIsCancelled() throws Exception {
+        rows.keep("job/repair", "garbage");
+        assertThat(alarmsAfter(Duration.ZERO)).singleElement().asString().contains("row job/repair is damaged",
+                "spillway job cancel unreadable:job:repair");
+        assertThat(alarmsAfter(Duration.ofDays(30))).hasSize(1);
+
+        unreadable().getFirst().perform(JobAction.CANCEL);
+
+        assertThat(rows.all("")).isEmpty();
+        assertThat(alarmsAfter(Duration.ZERO)).isEmpty();
     }
 }

@@ -19,6 +19,7 @@ import io.spillway.cluster.api.change.Origin;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.functions.api.Deployment;
 import io.spillway.functions.api.FunctionId;
@@ -57,7 +58,7 @@ public final class ActiveFunction {
         prefix = prefix(id);
         deadLetters = new DeadLetters(ports.texts(), id);
         delivery = new Delivery(function, ports.dispatcher(), ports.site(), ports.objects(), deadLetters);
-        batches = new Batches(prefix + "batch/",
+        batches = new Batches(id + "/batch/",
                 new JobRunner.Host(ports.texts(), ports.site()::isLeader, ports.clock()), ports.site(), ports.objects(),
                 delivery);
     }
@@ -164,20 +165,22 @@ public final class ActiveFunction {
     }
 
     private void reconcileSchedules(List<Trigger> triggers) throws ObjectStoreException {
-        Set<String> stale = new HashSet<>(ports.texts().all(prefix + SCHEDULES).keySet());
+        TypedTable<Instant> schedules = ScheduledRuns.ROWS.under(id + "/" + SCHEDULES).in(ports.texts());
+        Set<String> stale = new HashSet<>(schedules.ids());
         for (Trigger trigger : triggers) {
             if (trigger instanceof Trigger.Schedule(String cron)) {
-                String name = prefix + SCHEDULES + "[" + cron + "]";
+                String name = "[" + cron + "]";
                 stale.remove(name);
-                if (ports.texts().find(name).isEmpty()) {
-                    ports.texts().keep(name, ports.clock().instant().toString());
+                if (!schedules.contains(name)) {
+                    schedules.put(name, ports.clock().instant());
                 }
-                tasks.start(name, new ScheduledRuns(name, cron, ports.texts(), delivery, ports.clock()));
+                tasks.start(prefix + SCHEDULES + name,
+                        new ScheduledRuns(name, cron, schedules, delivery, ports.clock()));
             }
         }
         for (String name : stale) {
-            tasks.stop(name);
-            ports.texts().forget(name);
+            tasks.stop(prefix + SCHEDULES + name);
+            schedules.delete(name);
         }
     }
 

@@ -25,6 +25,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.functions.api.FunctionException;
@@ -45,8 +46,8 @@ public final class Batches extends JobRunner<Batch> {
     private final Candidates objects;
     private final Delivery delivery;
 
-    Batches(String prefix, Host host, TriggerSite site, Candidates objects, Delivery delivery) {
-        super("batch", prefix, HISTORY, host);
+    Batches(String path, Host host, TriggerSite site, Candidates objects, Delivery delivery) {
+        super("batch", RowLayout.BATCH.of((_, row) -> decode(row), Batches::encode).under(path), HISTORY, host);
         this.site = site;
         this.objects = objects;
         this.delivery = delivery;
@@ -98,8 +99,7 @@ public final class Batches extends JobRunner<Batch> {
         }
     }
 
-    @Override
-    protected Batch read(String id, String row) {
+    private static Batch decode(String row) {
         ObjectNode fields = Json.read(row, ObjectNode.class);
         JobState state = fields.has("paused")
                 ? JobState.PAUSED
@@ -108,8 +108,7 @@ public final class Batches extends JobRunner<Batch> {
     }
 
     /** Format 24 has no pause. It reads a paused batch as ready, and starts it at its checkpoint. */
-    @Override
-    protected String write(Batch batch) {
+    private static String encode(Batch batch) {
         ObjectNode fields = Json.read(Json.write(batch), ObjectNode.class);
         fields.remove("waitingFor");
         return (batch.state() == JobState.PAUSED

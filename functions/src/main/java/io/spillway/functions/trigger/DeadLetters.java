@@ -10,25 +10,28 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.functions.api.FunctionException;
 import io.spillway.functions.api.FunctionId;
 import io.spillway.functions.api.Outcome;
 
 /** The events that one function could not process. They are stored in the cluster's metadata. */
 public final class DeadLetters {
+    private static final RowCodec<Letter> ROWS = RowLayout.DEAD_LETTER.of((_, text) -> Json.read(text, Letter.class),
+            Json::write);
     /** Further failures share one entry, so that a broken function cannot fill the metadata. */
     static final int MAX_LETTERS = 1000;
     private static final int MAX_REASON = 500;
     private static final String MISSED = "Missed";
     private static final String OVERFLOW = "overflow";
 
-    private final KeptTexts texts;
-    private final String prefix;
+    private final TypedTable<Letter> rows;
     private final Set<String> ids = ConcurrentHashMap.newKeySet();
     /** Starts with a permit, to resume the retries of the previous leader. */
     private final Semaphore requested = new Semaphore(1);
@@ -42,15 +45,13 @@ public final class DeadLetters {
     }
 
     DeadLetters(KeptTexts texts, FunctionId function) {
-        this.texts = texts;
-        prefix = "function-dead-letter/" + function + "/";
+        rows = ROWS.under(function + "/").in(texts);
         reload();
     }
 
     /** The leaders of other groups add letters too. */
     synchronized void reload() {
-        Set<String> stored = texts.all(prefix).keySet().stream().map(name -> name.substring(prefix.length()))
-                .collect(Collectors.toSet());
+        Set<String> stored = Set.copyOf(rows.ids());
         ids.retainAll(stored);
         ids.addAll(stored);
     }
@@ -61,7 +62,7 @@ public final class DeadLetters {
 
     /** Oldest event first. */
     public List<Letter> list() {
-        return texts.all(prefix).values().stream().map(text -> Json.read(text, Letter.class))
+        return rows.all().values().stream()
                 .sorted(Comparator.comparingLong(letter -> letter.event.epochMillis())).toList();
     }
 
@@ -115,9 +116,8 @@ public final class DeadLetters {
     private List<Letter> select(Optional<String> id) throws FunctionException {
         return id.isEmpty()
                 ? list()
-                : List.of(Json.read(texts.find(prefix + id.get()).orElseThrow(() -> new FunctionException(
-                        "there is no dead letter " + id.get() + "; spillway function dead-letters lists them")),
-                        Letter.class));
+                : List.of(rows.find(id.get()).orElseThrow(() -> new FunctionException(
+                        "there is no dead letter " + id.get() + "; spillway function dead-letters lists them")));
     }
 
     /** Blocks until retries may be queued, and returns them. */
@@ -144,12 +144,12 @@ public final class DeadLetters {
     }
 
     private void store(Letter letter) throws ObjectStoreException {
-        texts.keep(prefix + letter.id, Json.write(letter));
+        rows.put(letter.id, letter);
         ids.add(letter.id);
     }
 
     private void remove(String id) throws ObjectStoreException {
-        texts.forget(prefix + id);
+        rows.delete(id);
         ids.remove(id);
     }
 

@@ -9,24 +9,28 @@ import java.time.temporal.ChronoUnit;
 
 import com.cronutils.model.time.ExecutionTime;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.functions.api.FunctionException;
+
 /**
  * Runs a function at the times of a cron expression. Times missed during an outage or a long run cause one invocation,
  * for the latest of them.
  *
  * @param name of the text that holds the instant up to which all runs are finished
  */
-record ScheduledRuns(String name, String cron, KeptTexts texts, Delivery delivery,
+record ScheduledRuns(String name, String cron, TypedTable<Instant> rows, Delivery delivery,
         Clock clock) implements PeriodicTask.Work {
+    static final RowCodec<Instant> ROWS = RowLayout.SCHEDULE.ofTime();
     /** Short, because the clock may be set. */
     private static final Duration CHECK = Duration.ofMillis(500);
 
     @Override
     public void run() throws FunctionException, ObjectStoreException, InterruptedException {
         ExecutionTime times = Triggers.cron(cron);
-        Instant finished = Instant.parse(texts.find(name).orElseThrow());
+        Instant finished = rows.find(name).orElseThrow();
         while (true) {
             ZonedDateTime due = times.nextExecution(finished.truncatedTo(ChronoUnit.SECONDS).atZone(ZoneOffset.UTC))
                     .orElseThrow();
@@ -36,7 +40,7 @@ record ScheduledRuns(String name, String cron, KeptTexts texts, Delivery deliver
             ZonedDateTime minute = clock.instant().truncatedTo(ChronoUnit.MINUTES).atZone(ZoneOffset.UTC);
             finished = times.lastExecution(minute.plusMinutes(1)).filter(due::isBefore).orElse(due).toInstant();
             boolean _ = delivery.deliver(FunctionEvent.of("Schedule", finished, ""));
-            texts.keep(name, finished.toString());
+            rows.put(name, finished);
         }
     }
 }

@@ -16,7 +16,8 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
-import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.identity.store.EntityStore;
 
 /**
@@ -25,7 +26,12 @@ import io.spillway.identity.store.EntityStore;
  * replicated, because a copy could miss a revocation.
  */
 public final class ShareLinks {
-    private static final String ROW = StateKind.SHARE_LINKS.prefix();
+    /** A namespace backup finds the link's namespace by this label. */
+    private static final String BUCKET_LABEL = "bucket=";
+    private static final RowCodec<Link> ROWS = RowLayout.SHARE_LINK.ofFields(
+            (id, row) -> new Link(id, row.text("bucket").substring(BUCKET_LABEL.length()), row.text("key"),
+                    row.text("account"), row.text("access-key"), row.time("expires")),
+            link -> List.of(BUCKET_LABEL + link.bucket, link.account, link.accessKeyId, link.expires, link.key));
     private static final String ID_PREFIX = "SPWL";
     /** Tenants create links, and every node stores them. */
     private static final int MAX_PER_ACCOUNT = 1000;
@@ -39,16 +45,7 @@ public final class ShareLinks {
     private final InstantSource clock;
 
     /** @param account and {@code accessKeyId} are the signer's */
-    public record Link(String id, String bucket, String key, String account, String accessKeyId, Instant expires) {
-        private String row() {
-            return String.join("\n", "bucket=" + bucket, account, accessKeyId, expires.toString(), key);
-        }
-
-        private static Link parse(String id, String row) {
-            String[] lines = row.substring("bucket=".length()).split("\n", 5);
-            return new Link(id, lines[0], lines[4], lines[1], lines[2], Instant.parse(lines[3]));
-        }
-    }
+    public record Link(String id, String bucket, String key, String account, String accessKeyId, Instant expires) {}
 
     public ShareLinks(KeptTexts texts, FormatLevels levels, EntityStore barrier, SecureRandom random,
             InstantSource clock) {
@@ -76,7 +73,7 @@ public final class ShareLinks {
         for (Link expired : stored.stream().filter(other -> !isValid(other)).limit(PRUNED_AT_ONCE).toList()) {
             revoke(expired);
         }
-        texts.keep(ROW + link.id, link.row());
+        ROWS.in(texts).put(link.id, link);
     }
 
     /** Those that have not expired, by expiry. */
@@ -85,7 +82,7 @@ public final class ShareLinks {
     }
 
     public void revoke(Link link) throws ObjectStoreException {
-        texts.forget(ROW + link.id);
+        ROWS.in(texts).delete(link.id);
     }
 
     /** These keys, also under the IDs of their links. */
@@ -103,7 +100,7 @@ public final class ShareLinks {
                     return key;
                 }
                 barrier.awaitCurrent();
-                Optional<Link> link = texts.find(ROW + id).map(row -> Link.parse(id, row))
+                Optional<Link> link = ROWS.in(texts).find(id)
                         .filter(ShareLinks.this::isValid);
                 return link.isEmpty() ? Optional.empty() : keys.find(link.get().accessKeyId, Optional.empty());
             }
@@ -112,8 +109,7 @@ public final class ShareLinks {
 
     private List<Link> stored() throws IamException {
         barrier.awaitCurrent();
-        return texts.all(ROW).entrySet().stream()
-                .map(row -> Link.parse(row.getKey().substring(ROW.length()), row.getValue())).toList();
+        return List.copyOf(ROWS.in(texts).all().values());
     }
 
     private boolean isValid(Link link) {

@@ -10,9 +10,13 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+
 /** What each channel has been sent. An entry that the directory refuses, as with a full disk, waits in memory. */
 public final class DeliveryLog {
-    private static final String PREFIX = "alert-log/";
+    private static final RowCodec<Entry> ROWS = RowLayout.ALERT_LOG.of((_, text) -> AlertJson.read(text, Entry.class),
+            AlertJson::write);
     private static final int MAX_DELIVERIES = 20;
 
     private final KeptTexts texts;
@@ -30,7 +34,7 @@ public final class DeliveryLog {
 
     Entry of(String channel) {
         return Optional.ofNullable(unsaved.get(channel))
-                .or(() -> texts.find(PREFIX + channel).map(text -> AlertJson.read(text, Entry.class)))
+                .or(() -> ROWS.in(texts).find(channel))
                 .orElseGet(() -> new Entry(Set.of(), List.of()));
     }
 
@@ -46,7 +50,7 @@ public final class DeliveryLog {
     synchronized void flush() {
         try {
             for (var entry : Map.copyOf(unsaved).entrySet()) {
-                texts.keep(PREFIX + entry.getKey(), AlertJson.write(entry.getValue()));
+                ROWS.in(texts).put(entry.getKey(), entry.getValue());
                 unsaved.remove(entry.getKey());
             }
         } catch (ObjectStoreException _) {
@@ -61,6 +65,6 @@ public final class DeliveryLog {
 
     synchronized void remove(String channel) throws ObjectStoreException {
         unsaved.remove(channel);
-        texts.forget(PREFIX + channel);
+        ROWS.in(texts).delete(channel);
     }
 }

@@ -4,10 +4,13 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
 /**
@@ -19,6 +22,11 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  */
 record ArchiveRestore(Subject subject, Instant begun, int days, int asked, Speed speed, Optional<Instant> end) {
     private static final String NOTHING = "-";
+    static final RowCodec<ArchiveRestore> ROWS = RowLayout.ARCHIVE_RESTORE.ofFields(
+            (id, row) -> new ArchiveRestore(Subject.named(id), row.time("begun"), row.integer("days"),
+                    row.integer("asked"), Speed.valueOf(row.text("speed")), maybe(row.text("end")).map(Instant::parse)),
+            restore -> List.of(restore.begun, restore.days, restore.asked, restore.speed.name(),
+                    restore.end.map(Instant::toString).orElse(NOTHING)));
 
     /** One remote object, exactly. */
     record Subject(String target, String fingerprint, String key, Optional<String> version, Optional<String> etag) {
@@ -53,18 +61,6 @@ record ArchiveRestore(Subject subject, Instant begun, int days, int asked, Speed
 
     boolean isOver(Instant now) {
         return end.isPresent() && !end.get().isAfter(now);
-    }
-
-    /** What is told of it, beside its subject. */
-    String text() {
-        return String.join(" ", begun.toString(), Integer.toString(days), Integer.toString(asked), speed.name(),
-                end.map(Instant::toString).orElse(NOTHING));
-    }
-
-    static ArchiveRestore read(Subject subject, String text) {
-        String[] words = text.split(" ", -1);
-        return new ArchiveRestore(subject, Instant.parse(words[0]), Integer.parseInt(words[1]),
-                Integer.parseInt(words[2]), Speed.valueOf(words[3]), maybe(words[4]).map(Instant::parse));
     }
 
     private static Optional<String> maybe(String word) {

@@ -30,6 +30,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestore.Subject;
@@ -65,14 +66,13 @@ public final class ArchiveRestores {
     private static final Duration EXPIRE_EVERY = Duration.ofHours(6);
     private static final long NEARLY_A_DAY = 22;
     private static final int LOCKS = 64;
-    private static final String NAME = "restore/";
     /** To read all of them again takes so much of the time at most. */
     private static final int PART_READING = 20;
 
     private final Targets targets;
     private final AlarmBook alarms;
     private final InstantSource clock;
-    private final KeptTexts texts;
+    private final TypedTable<ArchiveRestore> rows;
     /** All of them, as they were when they were last read here, with what this node has changed since. */
     private final Map<Subject, ArchiveRestore> known = new ConcurrentHashMap<>();
     private volatile Instant nextExpiry = Instant.MIN;
@@ -93,7 +93,7 @@ public final class ArchiveRestores {
         this.targets = targets;
         this.alarms = alarms;
         this.clock = clock;
-        this.texts = texts;
+        this.rows = ArchiveRestore.ROWS.in(texts);
     }
 
     /** What is known of the remote object that this copy is in; nobody is asked. */
@@ -211,8 +211,8 @@ public final class ArchiveRestores {
         known.remove(subject);
         looks.remove(subject);
         try {
-            if (texts.find(NAME + subject.name()).isPresent()) {
-                texts.forget(NAME + subject.name());
+            if (rows.contains(subject.name())) {
+                rows.delete(subject.name());
             }
         } catch (ObjectStoreException e) {
             LOG.warn("the restore of {} is forgotten later: {}", subject.key(), e.getMessage());
@@ -225,10 +225,10 @@ public final class ArchiveRestores {
         if (begun - readAgain >= 0) {
             Set<Subject> found = new HashSet<>();
             Map<Subject, ArchiveRestore> before = new HashMap<>(known);
-            texts.all(NAME).forEach((name, text) -> {
-                Subject subject = Subject.named(name.substring(NAME.length()));
+            rows.forEach((_, restore) -> {
+                Subject subject = restore.subject();
                 found.add(subject);
-                refresh(subject, before.get(subject), ArchiveRestore.read(subject, text));
+                refresh(subject, before.get(subject), restore);
             });
             // What was added meanwhile is not old.
             before.keySet().removeAll(found);
@@ -245,8 +245,7 @@ public final class ArchiveRestores {
 
     private Optional<ArchiveRestore> find(Subject subject) {
         ArchiveRestore cached = known.get(subject);
-        Optional<ArchiveRestore> found = texts.find(NAME + subject.name())
-                .map(text -> ArchiveRestore.read(subject, text)).filter(restore -> !restore.isOver(clock.instant()));
+        Optional<ArchiveRestore> found = rows.find(subject.name()).filter(restore -> !restore.isOver(clock.instant()));
         found.ifPresent(restore -> refresh(subject, cached, restore));
         return found;
     }
@@ -444,7 +443,7 @@ public final class ArchiveRestores {
     }
 
     private void keep(ArchiveRestore restore) throws ObjectStoreException {
-        texts.keep(NAME + restore.subject().name(), restore.text());
+        rows.put(restore.subject().name(), restore);
         known.put(restore.subject(), restore);
     }
 

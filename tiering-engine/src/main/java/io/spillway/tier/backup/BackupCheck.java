@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cloud.api.Checksum;
@@ -31,6 +30,9 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowFields;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.line.pace.Backoff;
@@ -47,6 +49,11 @@ import org.slf4j.LoggerFactory;
  * restart or a failover forgets no fault.
  */
 public final class BackupCheck implements AutoCloseable {
+    /** Each row holds a target's fingerprint and the verdict on it. */
+    private static final RowCodec<Map.Entry<String, Verdict>> VERDICTS = RowLayout.BACKUP_VERDICT.ofFields(
+            (_, row) -> Map.entry(row.text("fingerprint"), fromFields(row)),
+            stored -> toFields(stored.getKey(), stored.getValue()));
+    private static final RowCodec<Instant> DOUBTS = RowLayout.PACKS_DOUBTED.ofTime();
     public static final Duration EVERY = Duration.ofHours(1);
     /** The delay before the first retry of a failed check. The circuit breaker extends it during an outage. */
     private static final Duration RETRY = Duration.ofSeconds(10);
@@ -122,16 +129,12 @@ public final class BackupCheck implements AutoCloseable {
     }
 
     private static String row(String target) {
-        return "audit/" + target + " backups/verdict";
+        return target + " backups/verdict";
     }
 
     public Verdict verdict(Target target) {
-        // A verdict of an earlier release lacks the last two lines.
-        return texts.find(row(target.name())).map(text -> (text + "\n\n").split("\n", -1))
-                .filter(lines -> lines[0].equals(target.fingerprint()))
-                .map(lines -> new Verdict(nonEmpty(lines[1]).map(Instant::parse), nonEmpty(lines[2]),
-                        parseFolders(lines[3]), lines[4], parseFolders(lines[5]),
-                        nonEmpty(lines[6]).map(Instant::parse)))
+        return VERDICTS.in(texts).find(row(target.name()))
+                .filter(stored -> stored.getKey().equals(target.fingerprint())).map(Map.Entry::getValue)
                 .orElse(new Verdict(Optional.empty(), Optional.empty(), Set.of(), "", Set.of(), Optional.empty()));
     }
 
@@ -143,16 +146,20 @@ public final class BackupCheck implements AutoCloseable {
         return folders.size() > MAX_NAMED ? ALL : String.join(" ", folders);
     }
 
-    private static Optional<String> nonEmpty(String text) {
-        return Optional.of(text).filter(_ -> !text.isEmpty());
+    private static Verdict fromFields(RowFields row) {
+        return new Verdict(row.optional("at").map(Instant::parse), row.optional("unreachable"),
+                parseFolders(row.text("damaged")), row.text("fault"), parseFolders(row.text("skipped")),
+                row.optional("skipped-at").map(Instant::parse));
+    }
+
+    private static List<String> toFields(String fingerprint, Verdict verdict) {
+        return Stream.of(fingerprint, verdict.at.map(Instant::toString).orElse(""), verdict.unreachable.orElse(""),
+                formatFolders(verdict.damaged), verdict.fault, formatFolders(verdict.skipped),
+                verdict.skippedAt.map(Instant::toString).orElse("")).map(line -> line.replace('\n', ' ')).toList();
     }
 
     private void store(Target target, Verdict verdict) throws ObjectStoreException {
-        texts.keep(row(target.name()), Stream.of(target.fingerprint(), verdict.at.map(Instant::toString).orElse(""),
-                verdict.unreachable.orElse(""),
-                formatFolders(verdict.damaged), verdict.fault, formatFolders(verdict.skipped),
-                verdict.skippedAt.map(Instant::toString).orElse(""))
-                .map(line -> line.replace('\n', ' ')).collect(Collectors.joining("\n")));
+        VERDICTS.in(texts).put(row(target.name()), Map.entry(target.fingerprint(), verdict));
     }
 
     /** Withdraws the claims that rest on a target, until a check passes. */
@@ -165,23 +172,23 @@ public final class BackupCheck implements AutoCloseable {
 
     /** Withdraws the claims on a target until its packs are listed, because something else has deleted objects there. */
     public void doubtPacks(String target) throws ObjectStoreException {
-        texts.keep(doubtRow(target), clock.instant().toString());
+        DOUBTS.in(texts).put(doubtRow(target), clock.instant());
     }
 
     public Optional<Instant> packsDoubtedSince(String target) {
-        return texts.find(doubtRow(target)).map(Instant::parse);
+        return DOUBTS.in(texts).find(doubtRow(target));
     }
 
     /** Ends the doubt if the listing began after it. A doubt in the future was dated by a wrong clock. */
     public void notePacksListed(String target, Instant begun) throws ObjectStoreException {
         if (packsDoubtedSince(target).filter(since -> !since.isAfter(begun) || since.isAfter(clock.instant()))
                 .isPresent()) {
-            texts.forget(doubtRow(target));
+            DOUBTS.in(texts).delete(doubtRow(target));
         }
     }
 
     private static String doubtRow(String target) {
-        return "audit/" + target + " backups/packs-doubted";
+        return target + " backups/packs-doubted";
     }
 
     /** Starts the checks that are due. Each has its own thread, since a target may hang. */
@@ -195,7 +202,7 @@ public final class BackupCheck implements AutoCloseable {
             }
         }
         for (String name : names) {
-            if (protecting.contains(name) || texts.find(row(name)).isPresent()) {
+            if (protecting.contains(name) || VERDICTS.in(texts).contains(row(name))) {
                 targets.find(name).ifPresent(target -> checker(target).startIfDue(target, protecting.contains(name)));
             }
         }

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.history.History;
@@ -23,6 +23,8 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent;
@@ -38,6 +40,12 @@ import io.spillway.tier.evidence.KeptVersions;
  * they are read from the target. A cleanup gives up the copies of a bucket that has had no target for a day.
  */
 public final class CopyJobs extends JobRunner<CopyJobs.Job> {
+    static final RowCodec<Job> ROWS = RowLayout.COPY_JOB.ofFields(
+            (id, row) -> new Job(id, Kind.valueOf(row.text("kind")), row.text("reason"),
+                    new ContainerName(row.text("bucket")), row.time("begun"), JobState.valueOf(row.text("state")),
+                    row.number("seen"), row.number("failed"), row.text("cursor"), Optional.empty()),
+            job -> List.of(job.kind, job.reason, job.bucket.value(), job.begun, job.state, job.seen, job.failed,
+                    job.cursor));
 
     /** Each reads or writes a whole bucket. */
     private static final int AT_ONCE = 2;
@@ -70,7 +78,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     }
 
     CopyJobs(ProtectionPorts ports, ProtectedList list) {
-        super("copy job", "copies/", Integer.MAX_VALUE, new Host(ports.texts(), ports.turn()::isOurs, ports.clock()));
+        super("copy job", ROWS, Integer.MAX_VALUE, new Host(ports.texts(), ports.turn()::isOurs, ports.clock()));
         this.ports = ports;
         this.list = list;
     }
@@ -79,8 +87,12 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     public synchronized void look() throws ObjectStoreException {
         String lost = ports.chunks().lostVolumes().stream().map(VolumeId::toString).sorted()
                 .collect(Collectors.joining(","));
+        Set<String> unreadable = unreadable().keySet();
         for (Map.Entry<ContainerRef, ProtectedList.Entry> listed : list.all().entrySet()) {
             ContainerRef ref = listed.getKey();
+            if (unreadable.contains(ref.value())) {
+                continue;
+            }
             ProtectedList.Entry entry = listed.getValue();
             Optional<ContainerEntry> bucket = ports.candidates().container(ref);
             if (bucket.isEmpty()) {
@@ -110,6 +122,10 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
 
     /** Restarts a bucket's refetch, because other versions have become current. One that is paused or cancelled stays so. */
     public synchronized void repeatRefetch(ContainerRef bucket) throws ObjectStoreException {
+        if (unreadable().containsKey(bucket.value())) {
+            // The refetch starts from the beginning once an operator has deleted the row.
+            return;
+        }
         Optional<Job> last = find(bucket.value())
                 .filter(job -> job.kind == Kind.REFETCH && job.state != JobState.CANCELLED);
         if (last.isPresent()) {
@@ -209,20 +225,5 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
         }
         queue.dropCopies(bucket, intact);
         return intact;
-    }
-
-    @Override
-    protected Job read(String id, String row) {
-        String[] words = row.split(" ", 8);
-        return new Job(id, Kind.valueOf(words[0]), words[1], new ContainerName(words[2]), Instant.parse(words[3]),
-                JobState.valueOf(words[4]), Long.parseLong(words[5]), Long.parseLong(words[6]), words[7],
-                Optional.empty());
-    }
-
-    @Override
-    protected String write(Job job) {
-        return Stream
-                .of(job.kind, job.reason, job.bucket.value(), job.begun, job.state, job.seen, job.failed, job.cursor)
-                .map(String::valueOf).collect(Collectors.joining(" "));
     }
 }

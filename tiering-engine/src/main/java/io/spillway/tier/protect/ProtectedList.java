@@ -2,18 +2,23 @@ package io.spillway.tier.protect;
 
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.policy.Protection;
 
 /** The buckets whose file may say that they are protected, so that no other file has to be read to turn protection off. */
 record ProtectedList(KeptTexts texts) {
-    private static final String ROWS = "protected/";
+    private static final RowCodec<Entry> ROWS = RowLayout.PROTECTED_BUCKET.ofFields(
+            (_, row) -> new Entry(!row.text("protection").equals("off"), row.text("protection").equals("target"),
+                    row.optional("copies-since").map(Instant::parse)),
+            entry -> List.of(entry.copying ? "target" : entry.on ? "history" : "off", entry.copiesSince));
 
     /**
      * A bucket's row.
@@ -34,17 +39,15 @@ record ProtectedList(KeptTexts texts) {
 
     Map<ContainerRef, Entry> all() {
         Map<ContainerRef, Entry> all = new HashMap<>();
-        texts.all(ROWS).forEach((name, row) -> {
-            String[] words = row.split(" ");
-            all.put(new ContainerRef(name.substring(ROWS.length())), new Entry(!words[0].equals("off"),
-                    words[0].equals("target"), Stream.of(words).skip(1).findFirst().map(Instant::parse)));
-        });
+        ROWS.in(texts).all().forEach((id, entry) -> all.put(new ContainerRef(id), entry));
         return all;
     }
 
     void put(ContainerRef bucket, Entry entry) throws ObjectStoreException {
-        texts.put(ROWS + bucket, Optional.of(entry).filter(row -> !row.equals(Entry.NONE))
-                .map(row -> (row.copying ? "target" : row.on ? "history" : "off")
-                        + row.copiesSince.map(since -> " " + since).orElse("")));
+        if (entry.equals(Entry.NONE)) {
+            ROWS.in(texts).delete(bucket.value());
+        } else {
+            ROWS.in(texts).put(bucket.value(), entry);
+        }
     }
 }

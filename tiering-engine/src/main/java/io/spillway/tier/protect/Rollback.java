@@ -9,7 +9,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -21,6 +20,8 @@ import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.job.StoredJob;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.Intent.Generation;
 
 /**
@@ -36,6 +37,10 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
         List<String> reasons)
         implements
             StoredJob<Rollback> {
+    static final RowCodec<Rollback> ROWS = RowLayout.ROLLBACK.of(Rollback::parse, Rollback::text);
+    /** A tally stores one unnamed count for each of these. The list is part of format 25, and must never change. */
+    private static final List<Action> STORED_ACTIONS = List.of(Action.RESTORE, Action.REVERT, Action.REMOVE,
+            Action.VERSIONS, Action.COPY, Action.GONE, Action.SKIPPED);
     /** The row has little room beside the examples. */
     private static final int MAX_REASONS = 3;
 
@@ -134,21 +139,20 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
                 started.map(Instant::toString).orElse(""), cursor.map(ObjectKey::value).orElse("")).map(String::valueOf)
                 .toList());
         for (Tally tally : List.of(planned, done)) {
-            Stream.of(Action.values()).forEach(action -> fields.add(Long.toString(tally.count(action))));
-            Stream.of(tally.bytes, tally.copiedBytes, tally.examples.size())
+            STORED_ACTIONS.forEach(action -> fields.add(Long.toString(tally.count(action))));
+            List<Example> examples = tally.examples.stream().filter(example -> STORED_ACTIONS.contains(example.action))
+                    .toList();
+            Stream.of(tally.bytes, tally.copiedBytes, examples.size())
                     .forEach(number -> fields.add(number.toString()));
-            tally.examples.forEach(example -> fields.addAll(List.of(example.action.name(), example.key)));
+            examples.forEach(example -> fields.addAll(List.of(example.action.name(), example.key)));
         }
         // Format 25 ignores the fields behind the tallies.
         fields.addAll(reasons);
-        return fields.stream().map(field -> field.replace("%", "%25").replace("\n", "%0A"))
-                .collect(Collectors.joining("\n"));
+        return RowLayout.ROLLBACK.notation().join(fields);
     }
 
     static Rollback parse(String id, String text) {
-        Iterator<String> fields = Stream.of(text.split("\n", -1))
-                .map(field -> field.replace("%0A", "\n").replace("%25", "%"))
-                .iterator();
+        Iterator<String> fields = RowLayout.ROLLBACK.notation().split(text).iterator();
         var selection = new Selection(new ContainerRef(fields.next()), new ContainerName(fields.next()),
                 Instant.parse(fields.next()), fields.next(), Boolean.parseBoolean(fields.next()),
                 Boolean.parseBoolean(fields.next()));
@@ -169,7 +173,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
 
     private static Tally tally(Iterator<String> fields) {
         Map<Action, Long> keys = new EnumMap<>(Action.class);
-        Stream.of(Action.values()).forEach(action -> keys.put(action, Long.parseLong(fields.next())));
+        STORED_ACTIONS.forEach(action -> keys.put(action, Long.parseLong(fields.next())));
         return new Tally(keys, Long.parseLong(fields.next()), Long.parseLong(fields.next()),
                 IntStream.range(0, Integer.parseInt(fields.next()))
                         .mapToObj(_ -> new Example(Action.valueOf(fields.next()), fields.next())).toList());

@@ -60,7 +60,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     public RollbackJobs(History history, Candidates candidates, Readability readability, Copier copier, CopyJobs copies,
             FormatLevels levels,
             Host host, RandomGenerator random) {
-        super("rollback", "rollback/", HISTORY, host);
+        super("rollback", Rollback.ROWS, HISTORY, host);
         this.history = history;
         this.candidates = candidates;
         this.readability = readability;
@@ -265,15 +265,5 @@ public final class RollbackJobs extends JobRunner<Rollback> {
                         .contains(step))
                                 ? step
                                 : new Step(step.key(), Action.SKIPPED, step.version());
-    }
-
-    @Override
-    protected Rollback read(String id, String row) {
-        return Rollback.parse(id, row);
-    }
-
-    @Override
-    protected String write(Rollback job) {
-        return job.text();
     }
 }

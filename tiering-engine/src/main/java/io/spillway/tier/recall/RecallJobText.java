@@ -16,12 +16,16 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
+import io.spillway.cluster.api.state.Notation;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.tier.recall.RecallJob.Amount;
 import io.spillway.tier.recall.RecallWalk.Position;
 
 /** The stored form of a recall: lines of a name and a value. */
 final class RecallJobText {
+    static final RowCodec<RecallJob> ROWS = RowLayout.RECALL.of(RecallJobText::read, RecallJobText::write);
     private static final String TARGET = "target.";
     private static final String TAG = "tag.";
 
@@ -68,15 +72,11 @@ final class RecallJobText {
     }
 
     private static void add(List<String> lines, String name, Object value) {
-        lines.add(name + "=" + URLEncoder.encode(value.toString(), StandardCharsets.UTF_8));
+        lines.add(Notation.property(name, value));
     }
 
     static RecallJob read(String id, String text) {
-        Map<String, String> values = new HashMap<>();
-        text.lines().forEach(line -> {
-            int sign = line.indexOf('=');
-            values.put(line.substring(0, sign), URLDecoder.decode(line.substring(sign + 1), StandardCharsets.UTF_8));
-        });
+        Map<String, String> values = Notation.properties(text);
         Optional<ContainerEntry> bucket = find(values, "bucket").map(name -> new ContainerEntry(
                 new ContainerRef(get(values, "container")), new AccountName(get(values, "account")),
                 new ContainerName(name)));

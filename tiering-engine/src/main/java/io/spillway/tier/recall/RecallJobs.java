@@ -4,13 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
@@ -24,7 +25,6 @@ import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
-import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.line.pace.Ticker;
 import io.spillway.tier.move.PackLimits;
@@ -67,7 +67,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     public RecallJobs(RecallWalk walk, RequestedRecalls recalls, Function<String, PackLimits> packs,
             Function<String, Optional<String>> outage, FormatLevels levels, Host host,
             RandomGenerator random) {
-        super("recall", StateKind.RECALLS.prefix(), HISTORY, host);
+        super("recall", RecallJobText.ROWS, HISTORY, host);
         this.walk = walk;
         this.recalls = recalls;
         this.packs = packs;
@@ -79,9 +79,14 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     /** Holds back this node's moves for jobs that are paused. Another node may have changed them. */
     public synchronized void holdPaused() {
         try {
-            recalls.hold(
-                    list().stream().filter(job -> job.state() == JobState.PAUSED || job.state() == JobState.CANCELLING)
-                            .map(RecallJob::id).collect(Collectors.toSet()));
+            Set<String> held = new HashSet<>();
+            // An unreadable job may be paused, so its moves wait too.
+            for (RecallJob job : readAll((id, _) -> held.add(id))) {
+                if (job.state() == JobState.PAUSED || job.state() == JobState.CANCELLING) {
+                    held.add(job.id());
+                }
+            }
+            recalls.hold(held);
         } catch (RuntimeException e) {
             // Other moves do not wait for a damaged row, of which the directory tells.
             LOG.warn("the recalls that are kept cannot be read, and wait: {}", e.toString());
@@ -127,16 +132,6 @@ public final class RecallJobs extends JobRunner<RecallJob> {
             remove(id);
         }
         return last;
-    }
-
-    @Override
-    protected RecallJob read(String id, String row) {
-        return RecallJobText.read(id, row);
-    }
-
-    @Override
-    protected String write(RecallJob job) {
-        return RecallJobText.write(job);
     }
 
     @Override

@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
@@ -54,7 +55,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class PressureRelief {
     private static final Logger LOG = LoggerFactory.getLogger(PressureRelief.class);
-    private static final String NAME = "making-room/";
+    private static final RowCodec<List<String>> ROWS = RowLayout.PRESSURE.ofLines(row -> row.text("rule"),
+            rule -> List.of(rule));
     private static final int CONTAINERS = 100;
     private static final int OBJECTS = 500;
     /** Room for a committed object's bytes comes with its release; one that is further off helps nobody now. */
@@ -143,7 +145,7 @@ public final class PressureRelief {
     }
 
     private KeptTexts copyOfLatch(Policy policy) throws ObjectStoreException {
-        String name = NAME + policy.name();
+        String name = ROWS.prefix() + policy.name();
         KeptTexts copy = new KeptTexts.InMemoryTexts();
         copy.put(name, texts.find(name));
         return copy;
@@ -207,8 +209,8 @@ public final class PressureRelief {
 
     private static Set<String> on(Policy policy, Map<String, Pressure> pressures, PoolUse use, KeptTexts texts)
             throws ObjectStoreException {
-        String name = NAME + policy.name();
-        Set<String> before = texts.find(name).stream().flatMap(String::lines).collect(Collectors.toSet());
+        String name = policy.name();
+        Set<String> before = Set.copyOf(ROWS.in(texts).find(name).orElse(List.of()));
         Set<String> on = new TreeSet<>();
         pressures.forEach((rule, pressure) -> {
             if (pressure.isOn(use, before.contains(rule))) {
@@ -216,9 +218,9 @@ public final class PressureRelief {
             }
         });
         if (on.isEmpty() && !before.isEmpty()) {
-            texts.forget(name);
+            ROWS.in(texts).delete(name);
         } else if (!on.equals(before)) {
-            texts.keep(name, String.join("\n", on));
+            ROWS.in(texts).put(name, List.copyOf(on));
         }
         return on;
     }
@@ -353,6 +355,5 @@ public final class PressureRelief {
         Optional<Instant> warmest() {
             return bytesByStart.isEmpty() ? Optional.empty() : Optional.of(bytesByStart.lastKey());
         }
-
     }
 }

@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.policy.Budget;
 import io.spillway.policy.Budget.Limit;
 import io.spillway.policy.Policy;
@@ -28,11 +30,20 @@ import org.jspecify.annotations.Nullable;
  * moves that never were, and forgets none.
  */
 public final class Spending {
-    private static final String NAME = "budget/";
+    private static final RowCodec<List<StoredUse>> ROWS = RowLayout.POLICY_BUDGET.ofLines(
+            row -> new StoredUse(new Window(row.text("period"), row.text("begin"), row.text("unit")),
+                    Double.parseDouble(row.text("amount")), row.text("state").equals("full"), row.text("limit")),
+            use -> List.of(use.window.period, use.window.begin, use.window.unit, use.amount, use.full ? "full" : "open",
+                    use.limit));
 
     private final KeptTexts texts;
     private final PolicyVersions prices;
     private final InstantSource time;
+
+    /** Identifies the day or month of a limit, and its unit. */
+    private record Window(String period, String begin, String unit) {}
+
+    private record StoredUse(Window window, double amount, boolean full, String limit) {}
 
     public Spending(KeptTexts texts, PolicyVersions prices, InstantSource time) {
         this.texts = texts;
@@ -111,12 +122,12 @@ public final class Spending {
     private List<Used> used(Policy policy, Instant now) {
         Budget budget = policy.budget();
         List<Used> all = new ArrayList<>();
-        List<String> lines = texts.find(NAME + policy.name()).stream().flatMap(String::lines).toList();
+        List<StoredUse> lines = ROWS.in(texts).find(policy.name()).orElse(List.of());
         for (Limit limit : budget.limits()) {
-            Used used = new Used(limit, String.join("\t", limit.period().name().toLowerCase(Locale.ROOT),
-                    budget.begin(limit, now).toString(), limit.currency().orElse("bytes")) + "\t",
+            Used used = new Used(limit, new Window(limit.period().name().toLowerCase(Locale.ROOT),
+                    budget.begin(limit, now).toString(), limit.currency().orElse("bytes")),
                     budget.next(limit, now));
-            lines.stream().filter(line -> line.startsWith(used.key)).findFirst().ifPresent(used::read);
+            lines.stream().filter(line -> line.window.equals(used.key)).findFirst().ifPresent(used::read);
             all.add(used);
         }
         return all;
@@ -125,26 +136,25 @@ public final class Spending {
     /** One limit in its period that goes on now. */
     private static final class Used {
         private final Limit limit;
-        private final String key;
+        private final Window key;
         private final Instant until;
         private double amount;
         private boolean full;
 
-        Used(Limit limit, String key, Instant until) {
+        Used(Limit limit, Window key, Instant until) {
             this.limit = limit;
             this.key = key;
             this.until = until;
         }
 
-        void read(String line) {
-            String[] fields = line.substring(key.length()).split("\t", -1);
-            amount = Double.parseDouble(fields[0]);
+        void read(StoredUse line) {
+            amount = line.amount;
             // Another budget may have been put in force since.
-            full = fields[1].equals("full") && fields[2].equals(limit.written());
+            full = line.full && line.limit.equals(limit.written());
         }
 
-        String line() {
-            return key + amount + "\t" + (full ? "full" : "open") + "\t" + limit.written();
+        StoredUse line() {
+            return new StoredUse(key, amount, full, limit.written());
         }
 
         boolean fits(double more) {
@@ -202,7 +212,7 @@ public final class Spending {
         @Override
         public void keep() throws ObjectStoreException {
             if (changed) {
-                texts.keep(NAME + policy.name(), used.stream().map(Used::line).collect(Collectors.joining("\n")));
+                ROWS.in(texts).put(policy.name(), used.stream().map(Used::line).toList());
                 changed = false;
             }
         }

@@ -22,6 +22,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.tier.target.TargetWatch;
 import io.spillway.tier.timeline.TimelineFolder.BranchEnd;
 import io.spillway.tier.timeline.TimelineFolder.Contents;
@@ -57,6 +58,7 @@ public final class Timeline {
     private final long epoch;
     private final String headRow;
     private final String divergedRow;
+    private final TypedTable<Instant> divergences;
     private final ReentrantLock advancing = new ReentrantLock();
     private final AtomicLong attempts = new AtomicLong();
     private volatile TimelineFolder folder;
@@ -75,8 +77,9 @@ public final class Timeline {
         this.host = host;
         this.target = target.name();
         this.epoch = target.ownerEpoch();
-        this.headRow = Timelines.row(StateKind.TIMELINES, target);
-        this.divergedRow = Timelines.row(StateKind.DIVERGED_TIMELINES, target);
+        this.headRow = StateKind.TIMELINES.prefix() + Timelines.row(target);
+        this.divergedRow = Timelines.row(target);
+        this.divergences = Timelines.DIVERGENCES.in(host.texts());
     }
 
     /**
@@ -111,7 +114,7 @@ public final class Timeline {
         lastAdvance = OptionalLong.empty();
         try {
             if (divergedAt().isEmpty() && remembered().isPresent()) {
-                host.texts().keep(divergedRow, host.clock().instant().toString());
+                divergences.put(divergedRow, host.clock().instant());
             }
         } catch (ObjectStoreException e) {
             LOG.debug("The takeover of target {} is recorded at its next check", target, e);
@@ -281,7 +284,7 @@ public final class Timeline {
         }
         Optional<Head> foreign = laterHead(contents).or(() -> rival);
         if (foreign.isPresent() && divergedAt().isEmpty()) {
-            host.texts().keep(divergedRow, foreign.get().time().toString());
+            divergences.put(divergedRow, foreign.get().time());
         }
         if (foreign.isPresent() && (!host.machine().isCopy() || firstAdvance.isPresent())) {
             Optional<Dispute> dispute = ownDispute().filter(own -> !contents.entries().containsValue(own));
@@ -326,14 +329,14 @@ public final class Timeline {
 
     /** Returns a time by which another copy had written to the target or taken it over. */
     Optional<Instant> divergedAt() {
-        return host.texts().find(divergedRow).map(Instant::parse);
+        return divergences.find(divergedRow);
     }
 
     /** Forgets the divergence until the target shows it again, so that a lost target does not fence the others. */
     public void forgetDivergence() throws ObjectStoreException {
         lastAdvance = OptionalLong.empty();
         lastCheck = OptionalLong.empty();
-        host.texts().forget(divergedRow);
+        divergences.delete(divergedRow);
     }
 
     /** Returns whether another copy has written in this epoch or a later one. */

@@ -24,7 +24,8 @@ import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.schedule.Peers;
-import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.line.pace.Ticker;
 import io.spillway.tier.alarm.Alarm;
 import org.slf4j.Logger;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class Timelines {
     /** Follows the cluster's ID in the keys of a target. */
     public static final String FOLDER = "/timeline/";
+    static final RowCodec<Instant> DIVERGENCES = RowLayout.DIVERGENCE.ofTime();
     private static final Logger LOG = LoggerFactory.getLogger(Timelines.class);
 
     private final Host host;
@@ -122,8 +124,8 @@ public final class Timelines {
 
     /** Returns the targets in which this appliance has found another copy's writes. Makes no request. */
     public List<String> diverged() {
-        Set<String> rows = host.texts().all(StateKind.DIVERGED_TIMELINES.prefix()).keySet();
-        return writable.get().stream().filter(target -> rows.contains(row(StateKind.DIVERGED_TIMELINES, target)))
+        List<String> rows = DIVERGENCES.in(host.texts()).ids();
+        return writable.get().stream().filter(target -> rows.contains(row(target)))
                 .map(TargetRecord::name).toList();
     }
 
@@ -150,8 +152,8 @@ public final class Timelines {
         host.machine().accept();
     }
 
-    static String row(StateKind kind, TargetRecord target) {
-        return kind.prefix() + target.fingerprint() + "/" + target.ownerEpoch();
+    static String row(TargetRecord target) {
+        return target.fingerprint() + "/" + target.ownerEpoch();
     }
 
     /** Returns an alarm for each diverged or disputed target. Makes no request. */
@@ -159,7 +161,7 @@ public final class Timelines {
         List<Alarm> alarms = new ArrayList<>();
         for (TargetRecord target : writable.get()) {
             String name = NamespaceName.local(target.name());
-            Optional<String> diverged = host.texts().find(row(StateKind.DIVERGED_TIMELINES, target));
+            Optional<Instant> diverged = DIVERGENCES.in(host.texts()).find(row(target));
             Timeline timeline = timelines.get(new Key(target.name(), target.fingerprint(), target.ownerEpoch()));
             if (diverged.isPresent()) {
                 alarms.add(new Alarm("timeline of target " + target.name(), """
@@ -169,7 +171,7 @@ public final class Timelines {
                         backup restore with the options of target %s, --master-key, --branch current and a new --data \
                         folder. To take over with this copy's state: spillway target take-over \
                         %s. To become a separate appliance: spillway target detach"""
-                        .formatted(Instant.parse(diverged.get()).truncatedTo(ChronoUnit.SECONDS), name, name),
+                        .formatted(diverged.get().truncatedTo(ChronoUnit.SECONDS), name, name),
                         host.clock().instant(), 1));
             } else if (timeline != null && timeline.isDisputed()) {
                 alarms.add(new Alarm("second writer in target " + target.name(), """

@@ -10,6 +10,8 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class BackupSchedule {
     /** After a backup that failed, unless they are due more often anyway. */
     private static final Duration RETRY = Duration.ofHours(1);
-    private static final String LAST = "backup/last/";
-    private static final String SEEN = "backup/seen/";
+    private static final RowCodec<Instant> LAST = RowLayout.LAST_BACKUP.ofTime();
+    private static final RowCodec<Instant> SEEN = RowLayout.TARGET_SEEN.ofTime();
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
 
     private final KeptTexts texts;
@@ -45,12 +47,12 @@ public final class BackupSchedule {
     }
 
     private Optional<Instant> last(String target) {
-        return texts.find(LAST + target).map(Instant::parse);
+        return LAST.in(texts).find(target);
     }
 
     synchronized Instant seen(String target) {
-        return texts.find(SEEN + target).map(Instant::parse).orElseGet(() -> seen.computeIfAbsent(target, _ -> {
-            keep(SEEN + target, now());
+        return SEEN.in(texts).find(target).orElseGet(() -> seen.computeIfAbsent(target, _ -> {
+            keep(SEEN, target, now());
             return now();
         }));
     }
@@ -73,7 +75,7 @@ public final class BackupSchedule {
 
     /** Makes a backup due at once, because the target's backups so far belong to another branch. */
     public synchronized void makeDue(String target) {
-        keep(last(target).isPresent() ? LAST + target : SEEN + target, now().minus(every));
+        keep(last(target).isPresent() ? LAST : SEEN, target, now().minus(every));
     }
 
     boolean isDue(String target) {
@@ -83,16 +85,16 @@ public final class BackupSchedule {
     /** A whole backup was made, whoever asked for it. */
     synchronized void made(String target, Instant begun) {
         retries.remove(target);
-        keep(LAST + target, begun.truncatedTo(ChronoUnit.SECONDS));
+        keep(LAST, target, begun.truncatedTo(ChronoUnit.SECONDS));
     }
 
     synchronized void failed(String target) {
         retries.put(target, now().plus(every.compareTo(RETRY) < 0 ? every : RETRY));
     }
 
-    private void keep(String name, Instant time) {
+    private void keep(RowCodec<Instant> rows, String target, Instant time) {
         try {
-            texts.keep(name, time.toString());
+            rows.in(texts).put(target, time);
         } catch (ObjectStoreException e) {
             LOG.warn("the time of a backup cannot be kept, so the next one may come early: {}", e.toString());
         }

@@ -19,7 +19,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.schedule.PeriodicTask;
-import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.line.meter.TransferId;
 import io.spillway.line.meter.TransferMeters;
@@ -37,6 +38,8 @@ import org.slf4j.LoggerFactory;
  * it has uploaded.
  */
 public final class BackupScheduler extends JobRunner<BackupRun> {
+    private static final RowCodec<BackupRun> ROWS = RowLayout.BACKUP_JOB
+            .of((_, text) -> Cbor.parse(text, BackupRun.class), Cbor::text);
     /** Whoever asked looks soon; each keeps a report with a line for each container that failed. */
     private static final int REMEMBERED = 16;
     /** More at once to one target are a script that has lost its way. */
@@ -63,7 +66,7 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
     /** @param settingsStamp changes with accounts, keys and policies */
     public BackupScheduler(TieringEngine engine, TargetRecords targets, BackupSchedule schedule, RestoreCheck check,
             Supplier<Object> settingsStamp, Host host) {
-        super("backup", StateKind.JOB_HISTORY.prefix(), REMEMBERED, host);
+        super("backup", ROWS, REMEMBERED, host);
         this.check = check;
         this.settingsStamp = settingsStamp;
         // The last change before the start may have reached no target, so this equals no stamp of the settings.
@@ -172,16 +175,6 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
         } catch (JobRefusedException | ObjectStoreException e) {
             throw new TierException("the backup cannot begin: " + e.getMessage(), e);
         }
-    }
-
-    @Override
-    protected BackupRun read(String id, String row) {
-        return Cbor.parse(row, BackupRun.class);
-    }
-
-    @Override
-    protected String write(BackupRun job) {
-        return Cbor.text(job);
     }
 
     @Override

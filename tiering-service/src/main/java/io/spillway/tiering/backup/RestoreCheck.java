@@ -13,6 +13,8 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.keys.AccountKeys;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.target.OpenTargets;
@@ -22,7 +24,7 @@ import io.spillway.tiering.target.OpenTargets;
  * or replaced each bucket's backup, and relies on the audit's listings for the packs.
  */
 public final class RestoreCheck {
-    private static final String PASSED = "backup/checked/";
+    private static final RowCodec<Instant> PASSED = RowLayout.RESTORE_CHECK.ofTime();
 
     private final TieringEngine engine;
     private final OpenTargets targets;
@@ -49,8 +51,8 @@ public final class RestoreCheck {
             repairKeys(target);
             problem = problem(target);
             if (problem.isEmpty()) {
-                (levels.current().isAtLeast(FormatLevel.V25) ? texts : unstored).keep(PASSED + target,
-                        begun.truncatedTo(ChronoUnit.SECONDS).toString());
+                PASSED.in(levels.current().isAtLeast(FormatLevel.V25) ? texts : unstored).put(target,
+                        begun.truncatedTo(ChronoUnit.SECONDS));
             }
         } catch (CloudException | IOException | ObjectStoreException e) {
             problem = Optional.of(String.valueOf(e.getMessage()));
@@ -88,7 +90,7 @@ public final class RestoreCheck {
 
     /** When the last check began that the target passed. */
     Optional<Instant> passed(String target) {
-        return texts.find(PASSED + target).or(() -> unstored.find(PASSED + target)).map(Instant::parse);
+        return PASSED.in(texts).find(target).or(() -> PASSED.in(unstored).find(target));
     }
 
     /** Ends the alarms of targets that this node no longer backs up to. */

@@ -20,16 +20,26 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
-import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.policy.Budget;
 import io.spillway.policy.forecast.Conditions;
 
 /** The last measurement of each target's line, and the durations that plans derive from it. */
 public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels levels, InstantSource clock) {
-    private static final String ROW = StateKind.LINE_SPEEDS.prefix();
+    private static final RowCodec<Stored> ROWS = RowLayout.LINE_SPEED.ofFields(
+            (_, row) -> new Stored(row.time("at"),
+                    new LineSpeed(Duration.parse(row.text("round-trip")), row.number("connection-upload"),
+                            row.number("connection-download"), row.number("upload"), row.number("download")),
+                    row.text("place")),
+            row -> List.of(row.at, row.speed.roundTrip(), row.speed.connectionUpload(), row.speed.connectionDownload(),
+                    row.speed.upload(), row.speed.download(), row.place));
     /** For a line that was not measured: about a gigabit a second. */
     public static final DataSize ASSUMED = new DataSize(100 << 20);
+
+    private record Stored(Instant at, LineSpeed speed, String place) {}
 
     public record Measured(LineSpeed speed, Instant at) {}
 
@@ -46,25 +56,20 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
 
     public void save(TargetRecord target, LineSpeed speed) throws ObjectStoreException {
         requireStorable();
-        texts.keep(ROW + target.name(),
-                Stream.of(clock.instant().truncatedTo(ChronoUnit.SECONDS), speed.roundTrip(), speed.connectionUpload(),
-                        speed.connectionDownload(), speed.upload(), speed.download(), place(target))
-                        .map(String::valueOf)
-                        .collect(Collectors.joining(" ")));
-        for (String row : texts.all(ROW).keySet()) {
-            if (targets.find(row.substring(ROW.length())).isEmpty()) {
-                texts.forget(row);
+        TypedTable<Stored> rows = ROWS.in(texts);
+        rows.put(target.name(), new Stored(clock.instant().truncatedTo(ChronoUnit.SECONDS), speed, place(target)));
+        for (String row : rows.ids()) {
+            if (targets.find(row).isEmpty()) {
+                rows.delete(row);
             }
         }
     }
 
     /** Empty also if the name now stands for another place or endpoint. */
     public Optional<Measured> find(String target) {
-        return texts.find(ROW + target).map(text -> text.split(" ", 7))
-                .filter(words -> targets.find(target).map(LineSpeeds::place).equals(Optional.of(words[6])))
-                .map(words -> new Measured(new LineSpeed(Duration.parse(words[1]), Long.parseLong(words[2]),
-                        Long.parseLong(words[3]), Long.parseLong(words[4]), Long.parseLong(words[5])),
-                        Instant.parse(words[0])));
+        return ROWS.in(texts).find(target)
+                .filter(row -> targets.find(target).map(LineSpeeds::place).equals(Optional.of(row.place)))
+                .map(row -> new Measured(row.speed, row.at));
     }
 
     private static String place(TargetRecord target) {
@@ -72,7 +77,7 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
     }
 
     public boolean isEmpty() {
-        return texts.all(ROW).isEmpty();
+        return ROWS.in(texts).ids().isEmpty();
     }
 
     /** In bytes a second. A folder's probe reads from the page cache, so its upload rate stands in. */

@@ -12,6 +12,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.engine.MemberDirectory;
@@ -27,8 +29,9 @@ import org.slf4j.LoggerFactory;
 public final class MountMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MountMonitor.class);
     private static final String ALARM = "folder targets";
-    private static final String LACKS = "lacks-folders/";
-    private static final String DENIED = LACKS + "denied/";
+    private static final RowCodec<Long> LACKS = RowLayout.MISSING_MOUNTS.ofNumber();
+    private static final RowCodec<Boolean> DENIED = RowLayout.DENIED_MOUNTS.of((_, text) -> Boolean.valueOf(text),
+            Object::toString);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     /** Looks in a row before it gives way. If a share is gone for all nodes, they have told so by then. */
     private static final int SURE_AFTER = 3;
@@ -81,11 +84,11 @@ public final class MountMonitor implements AutoCloseable {
             throw new InterruptedException("the node is stopping");
         }
         if (lacks != toldBy(self)) {
-            directory.texts().keep(LACKS + self, String.valueOf(lacks));
+            LACKS.in(directory.texts()).put(self.toString(), lacks);
         }
         boolean denied = mounts.contains(TargetProvider.Mount.ACCESS_DENIED);
         if (denied != isDenied(self) && directory.levels().current().isAtLeast(FormatLevel.V25)) {
-            directory.texts().keep(DENIED + self, String.valueOf(denied));
+            DENIED.in(directory.texts()).put(self.toString(), denied);
         }
         updateAlarm(folders);
         lacking = lacks > 0 ? lacking + 1 : 0;
@@ -113,7 +116,7 @@ public final class MountMonitor implements AutoCloseable {
     }
 
     private boolean isDenied(NodeId node) {
-        return directory.texts().find(DENIED + node).filter(Boolean::parseBoolean).isPresent();
+        return DENIED.in(directory.texts()).find(node.toString()).orElse(false);
     }
 
     private void updateAlarm(List<TargetRecord> folders) {
@@ -136,7 +139,7 @@ public final class MountMonitor implements AutoCloseable {
     }
 
     private long toldBy(NodeId node) {
-        return directory.texts().find(LACKS + node).map(Long::parseLong).orElse(0L);
+        return LACKS.in(directory.texts()).find(node.toString()).orElse(0L);
     }
 
     @Override

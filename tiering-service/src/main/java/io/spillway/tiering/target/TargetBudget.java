@@ -20,6 +20,8 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.policy.Budget;
 import io.spillway.tiering.TierException;
@@ -41,7 +43,10 @@ public final class TargetBudget implements AutoCloseable {
     private static final Duration OTHERS_EVERY = Duration.ofSeconds(1);
     /** How long an end waits for the other nodes. */
     private static final Duration CLOSING = Duration.ofSeconds(2);
-    private static final String NAME = "used/";
+    private static final RowCodec<List<StoredUse>> ROWS = RowLayout.TARGET_BUDGET.ofLines(
+            row -> new StoredUse(row.text("target"), LocalDate.parse(row.text("day")), row.number("day-bytes"),
+                    row.number("day-calls"), row.number("month-bytes"), row.number("month-calls")),
+            use -> List.of(use.target, use.day, use.dayBytes, use.dayCalls, use.monthBytes, use.monthCalls));
 
     private final KeptTexts texts;
     private final String own;
@@ -51,6 +56,9 @@ public final class TargetBudget implements AutoCloseable {
     private List<Map<String, Used>> others = List.of();
     private long readOthers = System.nanoTime();
     private long kept = System.nanoTime();
+
+    private record StoredUse(String target, LocalDate day, long dayBytes, long dayCalls, long monthBytes,
+            long monthCalls) {}
 
     private enum Unit {
         BYTES, CALLS
@@ -131,33 +139,31 @@ public final class TargetBudget implements AutoCloseable {
     /** Goes on with what this node has used before. */
     public TargetBudget(KeptTexts texts, NodeId node, Clock clock) {
         this.texts = texts;
-        this.own = NAME + node;
+        this.own = node.toString();
         this.clock = clock;
-        this.targets = texts.find(own).map(TargetBudget::read).orElseGet(TreeMap::new);
+        this.targets = ROWS.in(texts).find(own).map(TargetBudget::read).orElseGet(TreeMap::new);
     }
 
-    private static Map<String, Used> read(String text) {
+    private static Map<String, Used> read(List<StoredUse> stored) {
         Map<String, Used> targets = new TreeMap<>();
-        text.lines().forEach(line -> {
-            String[] words = line.split(" ", -1);
+        stored.forEach(line -> {
             Used used = new Used();
-            used.day = LocalDate.parse(words[1]);
-            for (int i = 0; i < 4; i++) {
-                used.amounts[i / 2][i % 2] = Long.parseLong(words[2 + i]);
-            }
-            targets.put(words[0], used);
+            used.day = line.day;
+            used.amounts[Period.DAY.ordinal()] = new long[]{line.dayBytes, line.dayCalls};
+            used.amounts[Period.MONTH.ordinal()] = new long[]{line.monthBytes, line.monthCalls};
+            targets.put(line.target, used);
         });
         return targets;
     }
 
     /** Counts a call, or bytes that went one way or the other. */
     public void use(String target, ZoneId zone, long bytes, long calls) {
-        Optional<String> due = count(target, zone, bytes, calls);
+        Optional<List<StoredUse>> due = count(target, zone, bytes, calls);
         // Others count meanwhile, since this waits for other nodes.
         due.ifPresent(this::keep);
     }
 
-    private synchronized Optional<String> count(String target, ZoneId zone, long bytes, long calls) {
+    private synchronized Optional<List<StoredUse>> count(String target, ZoneId zone, long bytes, long calls) {
         Used used = targets.computeIfAbsent(target, _ -> new Used());
         used.turn(today(zone));
         for (long[] period : used.amounts) {
@@ -168,7 +174,7 @@ public final class TargetBudget implements AutoCloseable {
             return Optional.empty();
         }
         kept = System.nanoTime();
-        return Optional.of(text());
+        return Optional.of(snapshot());
     }
 
     private LocalDate today(ZoneId zone) {
@@ -178,7 +184,7 @@ public final class TargetBudget implements AutoCloseable {
     /** By all nodes. */
     private Used used(String target, ZoneId zone) {
         if (System.nanoTime() - readOthers >= 0) {
-            others = texts.all(NAME).entrySet().stream().filter(node -> !node.getKey().equals(own))
+            others = ROWS.in(texts).all().entrySet().stream().filter(node -> !node.getKey().equals(own))
                     .map(node -> read(node.getValue())).toList();
             readOthers = System.nanoTime() + OTHERS_EVERY.toNanos();
         }
@@ -229,28 +235,28 @@ public final class TargetBudget implements AutoCloseable {
                 })).max(LocalDate::compareTo).map(day -> day.atStartOfDay(pace.zone()).toInstant());
     }
 
-    private String text() {
+    private List<StoredUse> snapshot() {
         return targets.entrySet().stream().map(target -> {
             long[][] amounts = target.getValue().amounts;
-            return "%s %s %d %d %d %d".formatted(target.getKey(), target.getValue().day, amounts[0][0], amounts[0][1],
+            return new StoredUse(target.getKey(), target.getValue().day, amounts[0][0], amounts[0][1],
                     amounts[1][0], amounts[1][1]);
-        }).collect(Collectors.joining("\n"));
+        }).toList();
     }
 
     /** Lets the other nodes see what this one has used, also when it then goes idle. */
     public void publish() {
-        String text;
+        List<StoredUse> usage;
         synchronized (this) {
-            text = text();
+            usage = snapshot();
         }
-        if (!texts.find(own).orElse("").equals(text)) {
-            keep(text);
+        if (!ROWS.in(texts).find(own).orElse(List.of()).equals(usage)) {
+            keep(usage);
         }
     }
 
-    private void keep(String text) {
+    private void keep(List<StoredUse> usage) {
         try {
-            texts.keep(own, text);
+            ROWS.in(texts).put(own, usage);
         } catch (ObjectStoreException e) {
             LOG.warn("what was used of targets cannot be kept now: {}", e.toString());
         }
@@ -258,12 +264,12 @@ public final class TargetBudget implements AutoCloseable {
 
     @Override
     public void close() {
-        String text;
+        List<StoredUse> usage;
         synchronized (this) {
-            text = text();
+            usage = snapshot();
         }
-        if (!text.isEmpty()) {
-            Waits.join(Thread.ofVirtual().start(() -> keep(text)), CLOSING);
+        if (!usage.isEmpty()) {
+            Waits.join(Thread.ofVirtual().start(() -> keep(usage)), CLOSING);
         }
     }
 }

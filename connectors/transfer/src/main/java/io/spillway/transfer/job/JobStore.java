@@ -3,15 +3,14 @@ package io.spillway.transfer.job;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
-import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
-import io.spillway.transfer.job.JobText.Words;
 import io.spillway.transfer.job.TransferJob.Phase;
 
 /** The findings and sealed credentials of jobs in the directory, where every node has them. */
@@ -21,8 +20,12 @@ public final class JobStore {
     private static final int PAGE_CHARS = 16 << 10;
     private static final int MAX_DETAIL = 500;
 
-    private static final String FINDINGS = StateKind.TRANSFER_FINDINGS.prefix();
-    private static final String CREDENTIALS = StateKind.TRANSFER_CREDENTIALS.prefix();
+    private static final RowCodec<List<Finding>> FINDINGS = RowLayout.TRANSFER_FINDINGS.ofLines(
+            row -> new Finding(Finding.Kind.valueOf(row.text("kind")), row.text("name"), row.text("detail")),
+            finding -> List.of(finding.kind(), finding.name(),
+                    finding.detail().substring(0, Math.min(finding.detail().length(), MAX_DETAIL))));
+    private static final RowCodec<List<Map.Entry<String, String>>> CREDENTIALS = RowLayout.TRANSFER_CREDENTIALS.ofLines(
+            row -> Map.entry(row.text("name"), row.text("value")), entry -> List.of(entry.getKey(), entry.getValue()));
 
     private final KeptTexts texts;
 
@@ -33,7 +36,7 @@ public final class JobStore {
 
     void remove(String id) throws ObjectStoreException {
         removeCredentials(id);
-        for (String page : texts.all(FINDINGS + id + "/").keySet()) {
+        for (String page : texts.all(FINDINGS.prefix() + id + "/").keySet()) {
             texts.forget(page);
         }
     }
@@ -51,11 +54,9 @@ public final class JobStore {
         StringBuilder page = new StringBuilder();
         long first = position;
         for (int i = 0; i < findings.size(); i++) {
-            Finding finding = findings.get(i);
-            page.append(JobText.line(finding.kind(), finding.name(),
-                    finding.detail().substring(0, Math.min(finding.detail().length(), MAX_DETAIL)))).append('\n');
+            page.append(FINDINGS.encode(List.of(findings.get(i)))).append('\n');
             if (page.length() >= PAGE_CHARS || i == findings.size() - 1) {
-                texts.keep("%s%s/%s/%09d".formatted(FINDINGS, id, phase, first), page.toString());
+                texts.keep("%s%s/%s/%09d".formatted(FINDINGS.prefix(), id, phase, first), page.toString());
                 page.setLength(0);
                 first = position + i + 1;
             }
@@ -64,33 +65,29 @@ public final class JobStore {
 
     /** The findings that the job's checkpoint counts, in the order of the source. */
     List<Finding> findings(TransferJob job, Phase phase) {
-        String prefix = FINDINGS + job.id() + "/" + phase + "/";
         List<Finding> findings = new ArrayList<>();
-        new TreeMap<>(texts.all(prefix)).forEach((name, page) -> {
+        FINDINGS.under(job.id() + "/" + phase + "/").in(texts).all().forEach((position, page) -> {
             // Any other page was left by an attempt that never reached its checkpoint.
-            if (Long.parseLong(name.substring(prefix.length())) == findings.size()) {
-                page.lines().map(Words::of).forEach(line -> findings
-                        .add(new Finding(Finding.Kind.valueOf(line.text(0)), line.text(1), line.text(2))));
+            if (Long.parseLong(position) == findings.size()) {
+                findings.addAll(page);
             }
         });
         return findings.subList(0, (int) Math.min(findings.size(), listed(job.progress().of(phase))));
     }
 
     synchronized void saveCredentials(String id, Map<String, String> credentials) throws ObjectStoreException {
-        String text = credentials.entrySet().stream().map(entry -> JobText.line(entry.getKey(), entry.getValue()))
-                .collect(Collectors.joining("\n"));
-        texts.keep(CREDENTIALS + id, text);
+        CREDENTIALS.in(texts).put(id, List.copyOf(credentials.entrySet()));
     }
 
     /** Empty if there are none, or if the master key does not open them, as after a restore. */
     Map<String, String> credentials(String id) {
-        return texts.find(CREDENTIALS + id).orElse("").lines()
-                .map(Words::of).collect(Collectors.toMap(line -> line.text(0), line -> line.text(1)));
+        return CREDENTIALS.in(texts).find(id).orElse(List.of()).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     synchronized void removeCredentials(String id) throws ObjectStoreException {
-        if (texts.find(CREDENTIALS + id).isPresent()) {
-            texts.forget(CREDENTIALS + id);
+        if (CREDENTIALS.in(texts).contains(id)) {
+            CREDENTIALS.in(texts).delete(id);
         }
     }
 }

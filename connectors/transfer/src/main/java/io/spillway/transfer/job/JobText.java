@@ -1,8 +1,6 @@
 package io.spillway.transfer.job;
 
 import java.net.URI;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +15,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Amount;
@@ -31,8 +30,6 @@ import io.spillway.transfer.job.TransferJob.Phase;
 import io.spillway.transfer.job.TransferJob.Progress;
 import io.spillway.transfer.job.TransferJob.Survey;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 /**
  * The stored form of a job: lines of URL-encoded words, as {@code docs/internals/formats/transfer-jobs.md} describes
  * them.
@@ -41,13 +38,13 @@ final class JobText {
     private JobText() {}
 
     static String line(Object... words) {
-        return Stream.of(words).map(word -> URLEncoder.encode(word.toString(), UTF_8)).collect(Collectors.joining(" "));
+        return RowLayout.TRANSFER.notation().join(List.of(words));
     }
 
     /** One line. */
     record Words(List<String> all) {
         static Words of(String line) {
-            return new Words(Arrays.stream(line.split(" ", -1)).map(word -> URLDecoder.decode(word, UTF_8)).toList());
+            return new Words(RowLayout.TRANSFER.notation().split(line));
         }
 
         String text(int index) {

@@ -18,7 +18,7 @@ import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.HexId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
-import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally.Amount;
 import io.spillway.transfer.TransferException;
@@ -48,7 +48,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     /** @param alarms raises the alarm of a subject, or clears it if there is no message */
     public TransferJobs(JobStore store, Transfers transfers, Host host, BiConsumer<String, Optional<String>> alarms,
             RandomGenerator random) {
-        super("transfer", StateKind.TRANSFERS.prefix(), HISTORY, host);
+        super("transfer", RowLayout.TRANSFER.of(JobText::read, JobText::write), HISTORY, host);
         this.store = store;
         this.transfers = transfers;
         this.alarms = alarms;
@@ -140,18 +140,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     }
 
     @Override
-    protected TransferJob read(String id, String row) {
-        return JobText.read(id, row);
-    }
-
-    @Override
-    protected String write(TransferJob job) {
-        return JobText.write(job.state().isOver() ? job.endedAt(transfers.clock().instant()) : job);
-    }
-
-    @Override
     protected String store(TransferJob job) throws ObjectStoreException {
-        String row = super.store(job);
+        String row = super.store(job.state().isOver() ? job.endedAt(transfers.clock().instant()) : job);
         if (job.state().isOver()) {
             store.removeCredentials(job.id());
         }

@@ -5,10 +5,15 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.job.StoredJob;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.salvage.SalvageStatus.State;
 
 /** A salvage or discard as a job. Format 24 has neither pause nor cancellation, so both are stored as failures with a known text. */
 public record SalvageJob(SalvageStatus status) implements StoredJob<SalvageJob> {
+    static final RowCodec<SalvageJob> ROWS = RowLayout.SALVAGE
+            .of((_, text) -> new SalvageJob(Cbor.parse(text, SalvageStatus.class)), job -> Cbor.text(job.status));
     private static final Optional<String> PAUSE = Optional.of("it was paused; repeat the command to resume");
     private static final Optional<String> CANCELLATION = Optional.of("it was cancelled; repeat the command to resume");
 

@@ -1,6 +1,7 @@
 package io.spillway.cluster.salvage;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,7 +12,8 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.registry.KeptTexts;
-import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.api.state.TypedTable;
+import io.spillway.cluster.api.state.UnreadableRowException;
 
 /**
  * The last salvage or discard of a bucket, as the directory keeps it.
@@ -23,8 +25,6 @@ import io.spillway.cluster.directory.command.Cbor;
 public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<ContainerName> into, State state,
         Optional<String> problem,
         Optional<Instant> backup, Map<Result, Long> counts, List<String> findings, String report, Instant begun) {
-    static final String PREFIX = "salvage/";
-
     /** The names are stored. */
     public enum State {
         RUNNING, FAILED, DONE, DISCARDED
@@ -73,10 +73,18 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
         return new SalvageStatus(ref, bucket, into, next, reason, backup, counts, findings, report, begun);
     }
 
+    /** Returns the salvages whose rows are readable. */
     public static List<SalvageStatus> all(KeptTexts texts) {
-        return texts.all(PREFIX).values().stream()
-                .map(text -> Cbor.parse(text, SalvageStatus.class))
-                .toList();
+        TypedTable<SalvageJob> rows = SalvageJob.ROWS.in(texts);
+        List<SalvageStatus> readable = new ArrayList<>();
+        for (String id : rows.ids()) {
+            try {
+                rows.find(id).map(SalvageJob::status).ifPresent(readable::add);
+            } catch (UnreadableRowException _) {
+                // An unreadable job has its own alarm, which a failure of the alarm list would hide.
+            }
+        }
+        return readable;
     }
 
     SalvageStatus reportedIn(String file) {

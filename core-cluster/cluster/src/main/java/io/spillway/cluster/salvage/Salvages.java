@@ -30,7 +30,6 @@ import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSite;
-import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.cluster.directory.engine.RegistryDirectory;
 import io.spillway.cluster.salvage.SalvageStatus.Result;
 import io.spillway.cluster.salvage.SalvageStatus.State;
@@ -56,7 +55,7 @@ public final class Salvages extends JobRunner<SalvageJob> {
 
     /** @param folder for reports and scratch files; made on first use */
     public Salvages(RegistryDirectory directory, LocalNode node, Path folder) {
-        super("salvage", SalvageStatus.PREFIX, Integer.MAX_VALUE,
+        super("salvage", SalvageJob.ROWS, Integer.MAX_VALUE,
                 new Host(directory.texts(), directory::leads, node.clock()));
         this.directory = directory;
         this.node = node;
@@ -166,16 +165,6 @@ public final class Salvages extends JobRunner<SalvageJob> {
         return command.filter(given -> given.job.equals(job.id()) && given.begun.equals(job.begun()));
     }
 
-    @Override
-    protected SalvageJob read(String id, String row) {
-        return new SalvageJob(Cbor.parse(row, SalvageStatus.class));
-    }
-
-    @Override
-    protected String write(SalvageJob job) {
-        return Cbor.text(job.status());
-    }
-
     /** A discard goes on to its end, and must not be shown as stopped while it deletes. */
     @Override
     public Optional<JobState> outcome(SalvageJob job, JobAction action) {
@@ -253,5 +242,4 @@ public final class Salvages extends JobRunner<SalvageJob> {
             }
         }
     }
-
 }

@@ -17,6 +17,9 @@ import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
@@ -31,27 +34,30 @@ import org.slf4j.LoggerFactory;
  */
 public final class RestoreEvents {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreEvents.class);
-    /** Followed by BUCKET/REFERENCE/VERSION. The text is the time of the request, a space and the key. */
-    private static final String ROWS = "restore-event/";
+    private static final RowCodec<Request> ROWS = RowLayout.RESTORE_EVENT.ofFields(
+            (_, row) -> new Request(row.time("requested"), new ObjectKey(row.text("key"))),
+            request -> List.of(request.time, request.key.value()));
     /** Each pass loads all of them and looks each one up. */
     private static final int MAX_WAITING = 50_000;
     /** The slowest restore takes two days. One that is unknown for so long was lost with its target. */
     private static final Duration TIMEOUT = Duration.ofDays(7);
 
     private final LocalNode node;
-    private final KeptTexts texts;
+    private final TypedTable<Request> requests;
     /** As of the last pass, plus what this node has added since. */
     private final AtomicInteger waiting = new AtomicInteger();
 
+    private record Request(Instant time, ObjectKey key) {}
+
     public RestoreEvents(LocalNode node, KeptTexts texts) {
         this.node = node;
-        this.texts = texts;
+        this.requests = ROWS.in(texts);
     }
 
     /** Call it before the target is asked, since a restore costs money. Concurrent requests may pass the limit by their number. */
     void requireCapacity(ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
         if (waiting.get() >= MAX_WAITING && isWanted(bucket, version, ObjectEvent.RESTORED)
-                && texts.find(row(bucket, version)).isEmpty()) {
+                && !requests.contains(row(bucket, version))) {
             throw new ObjectStoreException.Unavailable(
                     MAX_WAITING + " restores wait for their completion event; repeat the request when some are done",
                     Duration.ofMinutes(30));
@@ -68,8 +74,8 @@ public final class RestoreEvents {
         }
         if (isWanted(bucket, version, ObjectEvent.RESTORED)) {
             String row = row(bucket, version);
-            boolean isNew = texts.find(row).isEmpty();
-            texts.keep(row, node.clock().instant() + " " + version.key().value());
+            boolean isNew = !requests.contains(row);
+            requests.put(row, new Request(node.clock().instant(), version.key()));
             if (isNew) {
                 waiting.incrementAndGet();
             }
@@ -77,7 +83,7 @@ public final class RestoreEvents {
     }
 
     private static String row(ContainerEntry bucket, ObjectVersion version) {
-        return ROWS + bucket.name() + "/" + bucket.ref().value() + "/" + version.version().value();
+        return bucket.name() + "/" + bucket.ref().value() + "/" + version.version().value();
     }
 
     private boolean isWanted(ContainerEntry bucket, ObjectVersion version, ObjectEvent event)
@@ -89,26 +95,24 @@ public final class RestoreEvents {
 
     /** Raises the event of each restore that is complete, at least once. Run it on the leader. */
     public synchronized void announce() {
-        Map<String, String> rows = texts.all(ROWS);
+        Map<String, Request> rows = requests.all();
         waiting.set(rows.size());
-        rows.forEach((name, text) -> {
-            String[] request = text.split(" ", 2);
-            String key = request[1];
+        rows.forEach((name, request) -> {
+            String key = request.key.value();
             String[] words = name.split("/", -1);
             try {
-                if (isOver(new ContainerRef(words[2]), new ObjectKey(key), new VersionId(words[3]),
-                        Instant.parse(request[0]))) {
-                    texts.forget(name);
+                if (isOver(new ContainerRef(words[1]), request.key, new VersionId(words[2]), request.time)) {
+                    requests.delete(name);
                 }
             } catch (ObjectStoreException e) {
-                LOG.debug("The restore of {}/{} is checked again in the next pass: {}", words[1], key, e.getMessage());
+                LOG.debug("The restore of {}/{} is checked again in the next pass: {}", words[0], key, e.getMessage());
             }
         });
     }
 
     /** Keeps the limit current on the other nodes. */
     public void count() {
-        waiting.set(texts.all(ROWS).size());
+        waiting.set(requests.ids().size());
     }
 
     /** A version that was deleted meanwhile has no event, and a recall raises its own. */
@@ -129,5 +133,4 @@ public final class RestoreEvents {
                 .applied();
         return true;
     }
-
 }

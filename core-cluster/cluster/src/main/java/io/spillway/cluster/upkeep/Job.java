@@ -20,6 +20,9 @@ import io.spillway.cluster.api.job.JobOrder;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowFields;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.SharedState;
 import io.spillway.cluster.directory.engine.ChunkDirectory;
@@ -37,7 +40,8 @@ public final class Job implements AutoCloseable {
     public static final String UNREAD = "unread-buckets";
 
     private static final Logger LOG = LoggerFactory.getLogger(Job.class);
-    private static final String SETTINGS = "job/";
+    private static final RowCodec<Progress> ROWS = RowLayout.UPKEEP_PROGRESS
+            .ofFields((_, row) -> Progress.fromFields(row), Progress::toFields);
     static final int PAGE = 500;
     /** What a restart repeats, at most. */
     private static final Duration KEEP_EVERY = Duration.ofSeconds(30);
@@ -78,24 +82,22 @@ public final class Job implements AutoCloseable {
             return counts.getOrDefault(what, 0L);
         }
 
-        String text() {
-            return begun.toEpochMilli() + " " + ended.map(Instant::toEpochMilli).orElse(0L) + " " + word(container)
-                    + " " + word(owner) + " " + index + " "
-                    + word(new TreeMap<>(counts).entrySet().stream().map(count -> count.getKey() + "="
-                            + count.getValue()).collect(Collectors.joining(",")))
-                    + " " + reason;
+        private List<?> toFields() {
+            String pairs = new TreeMap<>(counts).entrySet().stream()
+                    .map(count -> count.getKey() + "=" + count.getValue()).collect(Collectors.joining(","));
+            return List.of(begun.toEpochMilli(), ended.map(Instant::toEpochMilli).orElse(0L), word(container),
+                    word(owner), index, word(pairs), reason);
         }
 
-        static Progress parse(String text) {
-            String[] words = text.split(" ", 7);
+        private static Progress fromFields(RowFields row) {
             Map<String, Long> counts = new HashMap<>();
-            List.of(words[5].split(",", -1)).stream().filter(count -> !count.equals(NONE))
+            List.of(row.text("counts").split(",", -1)).stream().filter(count -> !count.equals(NONE))
                     .forEach(count -> counts.put(count.substring(0, count.indexOf('=')),
                             Long.parseLong(count.substring(count.indexOf('=') + 1))));
-            return new Progress(words[6], Instant.ofEpochMilli(Long.parseLong(words[0])),
-                    Optional.of(Instant.ofEpochMilli(Long.parseLong(words[1])))
+            return new Progress(row.text("reason"), Instant.ofEpochMilli(row.number("begun")),
+                    Optional.of(Instant.ofEpochMilli(row.number("ended")))
                             .filter(ended -> ended.toEpochMilli() > 0),
-                    empty(words[2]), empty(words[3]), Integer.parseInt(words[4]), counts);
+                    empty(row.text("container")), empty(row.text("owner")), row.integer("index"), counts);
         }
 
         private static String word(String text) {
@@ -146,22 +148,21 @@ public final class Job implements AutoCloseable {
         this.directory = directory;
         this.node = node;
         this.clock = clock;
-        this.progress = directory.texts().find(key()).map(Progress::parse)
+        this.progress = ROWS.in(directory.texts()).find(key())
                 .orElse(Progress.begin("", Instant.EPOCH));
         this.saved = progress;
         counts.putAll(progress.counts);
     }
 
     private String key() {
-        return SETTINGS + name + "/" + node;
+        return name + "/" + node;
     }
 
     /** How far a job is on each node, as that last kept it. */
     public static Map<NodeId, Progress> progress(SharedState directory, String name) {
-        String all = SETTINGS + name + "/";
         Map<NodeId, Progress> found = new HashMap<>();
-        directory.texts().all(all).forEach((key, text) -> found
-                .put(new NodeId(UUID.fromString(key.substring(all.length()))), Progress.parse(text)));
+        ROWS.under(name + "/").in(directory.texts()).all()
+                .forEach((id, stored) -> found.put(new NodeId(UUID.fromString(id)), stored));
         return found;
     }
 
@@ -269,7 +270,7 @@ public final class Job implements AutoCloseable {
         kept = System.nanoTime();
         try {
             Progress now = state();
-            directory.texts().keep(key(), now.text());
+            ROWS.in(directory.texts()).put(key(), now);
             saved = now;
         } catch (ObjectStoreException e) {
             LOG.debug("how far {} is cannot be kept now", name, e);

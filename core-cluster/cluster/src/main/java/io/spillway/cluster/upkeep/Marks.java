@@ -1,6 +1,5 @@
 package io.spillway.cluster.upkeep;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +9,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.conscience.NodeFacts;
@@ -18,24 +19,21 @@ import io.spillway.cluster.directory.topology.GroupPlanner;
 
 /** What operators have said of nodes and volumes. It stands in the directory, so all nodes know it. */
 public final class Marks {
-    private static final String SETTINGS = "service/";
+    private static final RowCodec<Mark> ROWS = RowLayout.SERVICE_MARK.of((_, text) -> Mark.parse(text), Mark::text);
 
     private Marks() {}
 
     /** By the ids of nodes and volumes. */
     public static Map<String, Mark> of(SharedState directory) {
-        Map<String, Mark> marks = new HashMap<>();
-        directory.texts().all(SETTINGS)
-                .forEach((name, text) -> marks.put(name.substring(SETTINGS.length()), Mark.parse(text)));
-        return marks;
+        return ROWS.in(directory.texts()).all();
     }
 
     /** Says something of a node or volume, or takes it back. */
     public static void set(SharedState directory, String id, Optional<Mark> mark) throws ObjectStoreException {
         if (mark.isPresent()) {
-            directory.texts().keep(SETTINGS + id, mark.get().text());
+            ROWS.in(directory.texts()).put(id, mark.get());
         } else {
-            directory.texts().forget(SETTINGS + id);
+            ROWS.in(directory.texts()).delete(id);
         }
     }
 

@@ -12,7 +12,8 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.view.ClusterView.DamageReport;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.SharedState;
@@ -26,13 +27,14 @@ import org.slf4j.LoggerFactory;
  * the directory's count is higher only after a revert.
  */
 public final class NodeGeneration {
+    private static final RowCodec<Long> COUNTS = RowLayout.NODE_GENERATION.ofNumber();
+    private static final RowCodec<Instant> REVERTS = RowLayout.NODE_REVERT.ofTime();
     private static final Logger LOG = LoggerFactory.getLogger(NodeGeneration.class);
 
     private final ChunkDirectory directory;
     private final Conscience conscience;
     private final Path file;
-    private final String countRow;
-    private final String revertRow;
+    private final String rowId;
     private final InstantSource clock;
     /** The free space of this node's volumes at the last count. While it stays the same, no chunk has arrived. */
     private long freeBytes = -1;
@@ -42,8 +44,7 @@ public final class NodeGeneration {
         this.directory = directory;
         this.conscience = conscience;
         this.file = file;
-        this.countRow = StateKind.NODE_GENERATIONS.prefix() + self;
-        this.revertRow = StateKind.REVERTED_NODES.prefix() + self;
+        this.rowId = self.toString();
         this.clock = clock;
     }
 
@@ -62,11 +63,11 @@ public final class NodeGeneration {
                 if (shared > own && Files.exists(file)) {
                     LOG.warn(
                             "This node was reverted to an earlier state. The job verify rebuilds the chunks that it lacks");
-                    directory.texts().keep(revertRow, clock.instant().toString());
+                    REVERTS.in(directory.texts()).put(rowId, clock.instant());
                 }
-                String next = Long.toString(Math.max(own, shared) + 1);
-                FileTrees.replace(file, next.getBytes(StandardCharsets.US_ASCII));
-                directory.texts().keep(countRow, next);
+                long next = Math.max(own, shared) + 1;
+                FileTrees.replace(file, Long.toString(next).getBytes(StandardCharsets.US_ASCII));
+                COUNTS.in(directory.texts()).put(rowId, next);
                 freeBytes = free;
             }
         } catch (ObjectStoreException e) {
@@ -82,17 +83,17 @@ public final class NodeGeneration {
     }
 
     private long sharedCount() {
-        return directory.texts().find(countRow).map(Long::parseLong).orElse(0L);
+        return COUNTS.in(directory.texts()).find(rowId).orElse(0L);
     }
 
     /** Returns the time at which a revert was noticed, until {@link #markChecked}. */
     Optional<String> uncheckedRevert() {
-        return directory.texts().find(revertRow);
+        return REVERTS.in(directory.texts()).find(rowId).map(Instant::toString);
     }
 
     void markChecked() {
         try {
-            directory.texts().forget(revertRow);
+            REVERTS.in(directory.texts()).delete(rowId);
         } catch (ObjectStoreException e) {
             LOG.debug("The chunks of this reverted node are checked once more", e);
         }
@@ -100,10 +101,10 @@ public final class NodeGeneration {
 
     /** Reports a reverted node until all of its chunks have been checked. */
     public static Optional<DamageReport> report(SharedState directory, NodeId node) {
-        return directory.texts().find(StateKind.REVERTED_NODES.prefix() + node)
+        return REVERTS.in(directory.texts()).find(node.toString())
                 .map(since -> new DamageReport("reverted node " + node, "It was reverted to an earlier state, and lacks"
                         + " the chunks written since. They are rebuilt from other nodes; spillway job show verify has"
                         + " the progress, and spillway object lost names objects without another copy",
-                        Instant.parse(since), 1));
+                        since, 1));
     }
 }

@@ -22,6 +22,8 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkException;
@@ -52,8 +54,12 @@ public final class Verification {
     public static final String DAMAGED = "damaged";
 
     private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
-    /** Under this prefix, the directory keeps what is damaged for good. */
-    private static final String SETTINGS = "damaged/";
+    /** Each row holds an object's name and its permanent damage. */
+    private static final RowCodec<Map.Entry<String, Loss>> ROWS = RowLayout.DAMAGE.ofFields(
+            (_, row) -> Map.entry(row.text("object"),
+                    new Loss(Instant.ofEpochMilli(row.number("since")), row.text("text"))),
+            loss -> List.of(loss.getValue().since().toEpochMilli(), loss.getKey().replace('\n', ' '),
+                    loss.getValue().text()));
     private static final String REGULAR = "regular";
     /** More are not told one by one. */
     private static final int MOST_TOLD = 100;
@@ -134,7 +140,7 @@ public final class Verification {
         /** Queued files for each volume on average: enough to keep most disks busy although their chunks come in random order. */
         private static final int QUEUED = 4;
 
-        private final Set<String> damaged = directory.texts().all(SETTINGS).keySet();
+        private final Set<String> damaged = Set.copyOf(ROWS.in(directory.texts()).ids());
         private final Map<VolumeId, ExecutorService> disks = conscience.own().stream()
                 .collect(Collectors.toMap(ChunkVolume::id,
                         _ -> Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("scrub").factory())));
@@ -230,14 +236,14 @@ public final class Verification {
 
     /** Forgets damage of objects that were deleted or put again. */
     public void forgetOldDamage() throws ObjectStoreException {
-        for (String name : directory.texts().all(SETTINGS).keySet()) {
-            String[] words = name.substring(SETTINGS.length()).split("/", 3);
+        for (String name : ROWS.in(directory.texts()).ids()) {
+            String[] words = name.split("/", 3);
             ContainerRef container = new ContainerRef(words[0]);
             int index = Integer.parseInt(words[2]);
             if (index == Doubt.TAMPERED
                     ? directory.findContainer(container).isEmpty() || directory.keyOf(container, words[1]).isEmpty()
                     : copies(container, words[1], index).isEmpty()) {
-                directory.texts().forget(name);
+                ROWS.in(directory.texts()).delete(name);
             }
         }
     }
@@ -247,15 +253,14 @@ public final class Verification {
 
     /** What is damaged for good, as far as it was found, by object. */
     public static Map<String, Loss> damage(SharedState directory) {
-        return directory.texts().all(SETTINGS).values().stream().map(text -> text.split("\n", 3))
-                .collect(Collectors.toMap(lines -> lines[1],
-                        lines -> new Loss(Instant.ofEpochMilli(Long.parseLong(lines[0])), lines[2]), (one, _) -> one));
+        return ROWS.in(directory.texts()).all().values().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, _) -> one));
     }
 
     /** The versions and parts that it is of. */
     public static Set<String> damagedOwners(SharedState directory) {
-        return directory.texts().all(SETTINGS).keySet().stream()
-                .map(name -> name.substring(SETTINGS.length()).split("/", 3)[1]).collect(Collectors.toSet());
+        return ROWS.in(directory.texts()).ids().stream()
+                .map(name -> name.split("/", 3)[1]).collect(Collectors.toSet());
     }
 
     private Optional<Copies> copies(ContainerRef container, String owner, int index) {
@@ -324,13 +329,13 @@ public final class Verification {
     }
 
     private static String name(ContainerRef container, String owner, int index) {
-        return SETTINGS + container + "/" + owner + "/" + index;
+        return container + "/" + owner + "/" + index;
     }
 
     /** What could not be read once may be readable again, after a cable was changed. */
     private void forget(String damage) {
         try {
-            directory.texts().forget(damage);
+            ROWS.in(directory.texts()).delete(damage);
         } catch (ObjectStoreException e) {
             LOG.debug("the next run tries again to forget it", e);
         }
@@ -387,9 +392,9 @@ public final class Verification {
 
     private void tell(ContainerRef container, String owner, int index, String what) {
         try {
-            if (directory.texts().all(SETTINGS).size() < MOST_TOLD) {
-                directory.texts().keep(name(container, owner, index),
-                        clock.millis() + "\n" + of(container, owner).replace('\n', ' ') + "\n" + what);
+            if (ROWS.in(directory.texts()).ids().size() < MOST_TOLD) {
+                ROWS.in(directory.texts()).put(name(container, owner, index),
+                        Map.entry(of(container, owner), new Loss(clock.instant(), what)));
             }
         } catch (ObjectStoreException e) {
             LOG.warn("this finding was not saved; the next scrub will report it again: {}", e.getMessage());
@@ -413,5 +418,4 @@ public final class Verification {
             }
         }
     }
-
 }

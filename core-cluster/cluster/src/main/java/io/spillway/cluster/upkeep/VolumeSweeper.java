@@ -7,22 +7,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.Stream;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.chunk.ChunkVolume.StoredChunk;
 import io.spillway.cluster.upkeep.OrphanSweep.Verdict;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * Walks a node's volumes in parallel for the {@link OrphanSweep}. A pass examines only the chunks that have become old
  * enough since the previous one, and resumes at its cursor after a failure or a restart.
  */
 public final class VolumeSweeper implements AutoCloseable {
+    private static final RowCodec<Pass> ROWS = RowLayout.SWEEP.ofFields(
+            (_, row) -> new Pass(row.time("full"), row.time("from"), row.time("next"),
+                    row.optional("cursor").map(ChunkId::new)),
+            pass -> List.of(pass.full, pass.from, pass.next, pass.cursor.map(ChunkId::value)));
     private static final Logger LOG = LoggerFactory.getLogger(VolumeSweeper.class);
     private static final int PAGE = 1000;
     /** More would only queue for the directory's readers. */
@@ -31,7 +38,7 @@ public final class VolumeSweeper implements AutoCloseable {
     /** An examined chunk can become an orphan later, if its object is deleted while the volume is given up. */
     private static final Duration FULL_PASS_EVERY = Duration.ofDays(90);
 
-    private final KeptTexts checkpoints;
+    private final TypedTable<Pass> checkpoints;
     private volatile boolean closed;
 
     /** Counts of chunk files in one run over one volume. */
@@ -50,16 +57,6 @@ public final class VolumeSweeper implements AutoCloseable {
      */
     private record Pass(Instant full, Instant from, Instant next, Optional<ChunkId> cursor) {
         static final Pass NONE = new Pass(Instant.MIN, Instant.MIN, Instant.MIN, Optional.empty());
-
-        static Pass parse(String text) {
-            String[] fields = text.split(" ");
-            return new Pass(Instant.parse(fields[0]), Instant.parse(fields[1]), Instant.parse(fields[2]),
-                    Stream.of(fields).skip(3).findFirst().map(ChunkId::new));
-        }
-
-        String text() {
-            return full + " " + from + " " + next + cursor.map(chunk -> " " + chunk.value()).orElse("");
-        }
 
         Pass resumeOrBegin(Instant horizon) {
             if (cursor.isPresent()) {
@@ -80,7 +77,7 @@ public final class VolumeSweeper implements AutoCloseable {
     }
 
     public VolumeSweeper(KeptTexts checkpoints) {
-        this.checkpoints = checkpoints;
+        this.checkpoints = ROWS.in(checkpoints);
     }
 
     /** Returns when every volume is swept or has failed. */
@@ -104,9 +101,9 @@ public final class VolumeSweeper implements AutoCloseable {
     }
 
     Findings run(ChunkVolume volume, OrphanSweep sweep) throws ChunkException, ObjectStoreException {
-        String name = "sweep/" + volume.id();
+        String name = volume.id().toString();
         Instant horizon = sweep.horizon();
-        Pass pass = checkpoints.find(name).map(Pass::parse).orElse(Pass.NONE).resumeOrBegin(horizon);
+        Pass pass = checkpoints.find(name).orElse(Pass.NONE).resumeOrBegin(horizon);
         Findings findings = new Findings(0, 0, 0);
         long due = System.nanoTime();
         List<StoredChunk> page;
@@ -124,7 +121,7 @@ public final class VolumeSweeper implements AutoCloseable {
             }
             pass = pass.at(page.isEmpty() ? Optional.empty() : Optional.of(page.getLast().id()));
             if (page.isEmpty() || System.nanoTime() - due >= 0) {
-                checkpoints.keep(name, pass.text());
+                checkpoints.put(name, pass);
                 due = System.nanoTime() + CHECKPOINT_EVERY.toNanos();
             }
         } while (!page.isEmpty());

@@ -3,35 +3,43 @@ package io.spillway.tiering.cost.price;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.registry.TargetRecords;
-import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.Notation;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.policy.price.EnteredPrice;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tiering.TierException;
 
 /** Stores the prices that operators enter. A row holds the day of entry, then a line {@code KEY=VALUE} for each setting. */
 public record EnteredPrices(KeptTexts texts, TargetRecords targets, FormatLevels levels, InstantSource clock) {
-    private static final String ROW = StateKind.PRICES.prefix();
+    private static final RowCodec<Dated> ROWS = RowLayout.PRICE.of((_, text) -> parse(text),
+            row -> Notation.LINES.join(Stream
+                    .concat(Stream.of(row.day), row.price.settings().entrySet().stream().map(Object::toString))
+                    .toList()));
+
+    private record Dated(String day, EnteredPrice price) {}
 
     public Optional<EnteredPrice> find(String target) {
-        return texts.find(ROW + target).map(EnteredPrices::parse);
+        return ROWS.in(texts).find(target).map(Dated::price);
     }
 
     Optional<Tariff> tariff(String target, Optional<Tariff> listed) {
-        return texts.find(ROW + target)
-                .map(row -> parse(row).over(listed, target, row.substring(0, row.indexOf('\n'))));
+        return ROWS.in(texts).find(target).map(row -> row.price.over(listed, target, row.day));
     }
 
     /** Differs after any change. */
     public String revision() {
-        return texts.all(ROW).toString();
+        return texts.all(ROWS.prefix()).toString();
     }
 
     public void requireStorable() throws ObjectStoreException {
@@ -43,21 +51,21 @@ public record EnteredPrices(KeptTexts texts, TargetRecords targets, FormatLevels
         if (targets.find(target).isEmpty()) {
             throw new TierException("there is no target " + target + "; see: spillway target list");
         }
-        texts.keep(ROW + target, LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC)
-                + price.settings().entrySet().stream().map(setting -> "\n" + setting).collect(Collectors.joining()));
+        ROWS.in(texts).put(target, new Dated(LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toString(), price));
     }
 
     /** Returns whether the target had any. */
     public boolean delete(String target) throws ObjectStoreException {
-        boolean exists = texts.find(ROW + target).isPresent();
+        boolean exists = ROWS.in(texts).contains(target);
         if (exists) {
-            texts.forget(ROW + target);
+            ROWS.in(texts).delete(target);
         }
         return exists;
     }
 
-    private static EnteredPrice parse(String row) {
-        return new EnteredPrice(row.lines().skip(1).map(line -> line.split("=", 2))
-                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
+    private static Dated parse(String row) {
+        List<String> lines = row.lines().toList();
+        return new Dated(lines.getFirst(), new EnteredPrice(lines.stream().skip(1).map(line -> line.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]))));
     }
 }

@@ -23,7 +23,9 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
-import io.spillway.cluster.api.state.StateKind;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
@@ -45,8 +47,10 @@ import org.slf4j.LoggerFactory;
  * the leader adds the storage. A kill loses up to a minute of counts.
  */
 public final class Promises implements AutoCloseable {
-    private static final String PROMISED = StateKind.PROMISES.prefix();
-    private static final String ACTUAL = "actual/";
+    private static final RowCodec<Promise> PROMISED = RowLayout.PROMISE
+            .of((_, text) -> Cbor.parse(text, Promise.class), Cbor::text);
+    private static final RowCodec<Actual> ACTUAL = RowLayout.ACTUAL.of((_, text) -> Cbor.parse(text, Actual.class),
+            Cbor::text);
     private static final Duration EVERY = Duration.ofMinutes(1);
     /** Counting what the targets hold reads every bucket's journal. */
     private static final Duration STORAGE_EVERY = Duration.ofHours(1);
@@ -122,8 +126,8 @@ public final class Promises implements AutoCloseable {
         if (log.isPresent() && levels.current().isAtLeast(FormatLevel.V25) && find(policy).isEmpty()) {
             try {
                 booked.put(policy, read());
-                texts.keep(PROMISED + policy,
-                        Cbor.text(Promise.of(version.number(), now(), bill.prognosis().finish(), log.get(), terms)));
+                PROMISED.in(texts).put(policy,
+                        Promise.of(version.number(), now(), bill.prognosis().finish(), log.get(), terms));
             } catch (ObjectStoreException e) {
                 LOG.warn("the promise of policy {} was not stored; apply it again to compare it: {}", policy,
                         e.getMessage());
@@ -155,7 +159,7 @@ public final class Promises implements AutoCloseable {
     }
 
     private List<String> names() {
-        return texts.all(PROMISED).keySet().stream().map(row -> row.substring(PROMISED.length())).toList();
+        return PROMISED.in(texts).ids();
     }
 
     private Terms pricesOf(Promise promise) {
@@ -169,18 +173,19 @@ public final class Promises implements AutoCloseable {
     }
 
     private Optional<Promise> find(String policy) {
-        return texts.find(PROMISED + policy).map(text -> Cbor.parse(text, Promise.class))
+        return PROMISED.in(texts).find(policy)
                 .filter(promise -> policies.newest(policy).filter(version -> version.number() == promise.version())
                         .isPresent());
     }
 
     /** Forgets the promise and the counts of a policy that has ended. */
     public synchronized void forget(String policy) throws ObjectStoreException {
-        for (String row : texts.all(ACTUAL + policy + "/").keySet()) {
-            texts.forget(row);
+        TypedTable<Actual> counts = ACTUAL.under(policy + "/").in(texts);
+        for (String id : counts.ids()) {
+            counts.delete(id);
         }
-        if (texts.find(PROMISED + policy).isPresent()) {
-            texts.forget(PROMISED + policy);
+        if (PROMISED.in(texts).contains(policy)) {
+            PROMISED.in(texts).delete(policy);
         }
     }
 
@@ -210,10 +215,10 @@ public final class Promises implements AutoCloseable {
     }
 
     private void book(String policy, Promise promise, Actual more) throws ObjectStoreException {
-        String row = ACTUAL + policy + "/" + node;
-        Actual before = sum(texts.find(row).stream(), promise);
+        String row = policy + "/" + node;
+        Actual before = sum(ACTUAL.in(texts).find(row).stream(), promise);
         if (!before.plus(more).equals(before)) {
-            texts.keep(row, Cbor.text(before.plus(more)));
+            ACTUAL.in(texts).put(row, before.plus(more));
         }
     }
 
@@ -248,11 +253,11 @@ public final class Promises implements AutoCloseable {
     }
 
     private Actual stored(String policy, Promise promise) {
-        return sum(texts.all(ACTUAL + policy + "/").values().stream(), promise);
+        return sum(ACTUAL.under(policy + "/").in(texts).all().values().stream(), promise);
     }
 
-    private static Actual sum(Stream<String> rows, Promise promise) {
-        return rows.map(text -> Cbor.parse(text, Actual.class)).filter(actual -> actual.since.equals(promise.since()))
+    private static Actual sum(Stream<Actual> rows, Promise promise) {
+        return rows.filter(actual -> actual.since.equals(promise.since()))
                 .reduce(new Actual(promise.since(), promise.since(), 0, Map.of()), Actual::plus);
     }
 

@@ -3,6 +3,7 @@ package io.spillway.tiering.target.admin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,6 +16,9 @@ import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.job.StoredJob;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.RowLayout;
+import io.spillway.cluster.api.state.UnreadableRowException;
 import io.spillway.line.pace.Ticker;
 import io.spillway.tier.target.Targets.Evacuation;
 import io.spillway.tiering.TierException;
@@ -24,6 +28,10 @@ import io.spillway.tiering.TierException;
  * group moves its own buckets. The job's row adds the progress, and outlasts the order.
  */
 public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
+    static final RowCodec<Progress> ROWS = RowLayout.EVACUATION.ofFields(
+            (id, row) -> new Progress(id, row.text("to"), JobState.valueOf(row.text("state")), row.time("begun"),
+                    row.number("total"), row.number("left"), Optional.empty()),
+            job -> List.of(job.state, job.begun, job.total, job.left, job.to));
     private static final Duration COUNT_EVERY = Duration.ofSeconds(1);
     /** Counting reads every bucket, and takes at most a tenth of the time. */
     private static final int REST_FACTOR = 9;
@@ -52,7 +60,7 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
     }
 
     public EvacuationJobs(Evacuations evacuations, Host host) {
-        super("evacuation", "evacuation/", HISTORY, host);
+        super("evacuation", ROWS, HISTORY, host);
         this.evacuations = evacuations;
     }
 
@@ -136,23 +144,18 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
     /** The order wins over the row, which a restore, a failover or an upgrade may have left behind. */
     @Override
     protected Optional<String> row(String id) {
-        Optional<Progress> stored = super.row(id).map(row -> read(id, row));
+        Optional<String> text = super.row(id);
+        Optional<Progress> stored;
+        try {
+            stored = text.map(row -> read(id, row));
+        } catch (UnreadableRowException _) {
+            // The runner reports the row when it fails to decode it too.
+            return text;
+        }
         return evacuations.targets().evacuation(id).map(order -> {
             Progress job = stored.filter(known -> known.to.equals(order.to()) && known.state != JobState.CANCELLED)
                     .orElse(new Progress(id, order.to(), JobState.RUNNING, Instant.EPOCH, 0, 0, Optional.empty()));
             return job.state == JobState.DONE ? job : job.in(order.paused() ? JobState.PAUSED : JobState.RUNNING);
         }).or(() -> stored.map(job -> job.state.isOver() ? job : job.in(JobState.CANCELLED))).map(this::write);
-    }
-
-    @Override
-    protected Progress read(String id, String row) {
-        String[] words = row.split(" ", 5);
-        return new Progress(id, words[4], JobState.valueOf(words[0]), Instant.parse(words[1]), Long.parseLong(words[2]),
-                Long.parseLong(words[3]), Optional.empty());
-    }
-
-    @Override
-    protected String write(Progress job) {
-        return job.state + " " + job.begun + " " + job.total + " " + job.left + " " + job.to;
     }
 }

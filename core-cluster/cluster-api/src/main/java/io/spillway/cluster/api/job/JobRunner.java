@@ -3,14 +3,17 @@ package io.spillway.cluster.api.job;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -18,6 +21,8 @@ import java.util.stream.Collectors;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowCodec;
+import io.spillway.cluster.api.state.UnreadableRowException;
 import io.spillway.line.pace.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +44,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
 
     private final String noun;
     private final String prefix;
+    private final RowCodec<J> codec;
     private final int history;
     private final Host host;
     private final Map<String, JobRun<J>> runs = new ConcurrentHashMap<>();
@@ -53,16 +59,21 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     }
 
     /** A job's row is named by the prefix and its ID. The {@code history} is the number of finished jobs to keep. */
-    protected JobRunner(String noun, String prefix, int history, Host host) {
+    protected JobRunner(String noun, RowCodec<J> codec, int history, Host host) {
         this.noun = noun;
-        this.prefix = prefix;
+        this.prefix = codec.prefix();
+        this.codec = codec;
         this.history = history;
         this.host = host;
     }
 
-    protected abstract J read(String id, String row);
+    protected final J read(String id, String row) {
+        return codec.decode(id, row);
+    }
 
-    protected abstract String write(J job);
+    protected final String write(J job) {
+        return codec.encode(job);
+    }
 
     /** The step that a run repeats until it stops. Whatever a step does after a checkpoint may be done again. */
     protected abstract PeriodicTask.Work steps(JobRun<J> run);
@@ -126,13 +137,43 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         return timer.isPresent();
     }
 
-    /** Newest first. */
+    /** Returns the jobs, newest first, except those that are {@link #unreadable}. */
     public final List<J> list() {
-        return rows().entrySet().stream().map(row -> live(read(row.getKey(), row.getValue())))
+        return readAll((_, _) -> {}).stream().map(this::live)
                 .sorted(Comparator.<J, Instant>comparing(StoredJob::begun).thenComparing(StoredJob::id).reversed())
                 .toList();
     }
 
+    /** Returns the errors of the rows that cannot be decoded, by job ID. Such a job is neither run nor pruned. */
+    public final Map<String, UnreadableRowException> unreadable() {
+        Map<String, UnreadableRowException> errors = new TreeMap<>();
+        var _ = readAll(errors::put);
+        return errors;
+    }
+
+    /** Returns the readable jobs as stored, and passes the ID and error of each other job to the consumer. */
+    protected final List<J> readAll(BiConsumer<String, UnreadableRowException> onUnreadable) {
+        List<J> jobs = new ArrayList<>();
+        rows().forEach((id, row) -> {
+            try {
+                jobs.add(read(id, row));
+            } catch (UnreadableRowException e) {
+                onUnreadable.accept(id, e);
+            }
+        });
+        return jobs;
+    }
+
+    /** Deletes an unreadable job at an operator's request. */
+    public final synchronized void deleteUnreadable(String id) throws JobRefusedException, ObjectStoreException {
+        if (!unreadable().containsKey(id)) {
+            throw new JobRefusedException(noun + " " + id + " has no unreadable row; see: spillway job list");
+        }
+        remove(id);
+        schedule();
+    }
+
+    /** @throws UnreadableRowException if the job exists, but its row cannot be decoded */
     public final Optional<J> find(String id) {
         return row(id).map(row -> live(read(id, row)));
     }
@@ -155,8 +196,13 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
 
     /** The job as of its last checkpoint. */
     protected final J stored(String id) throws JobRefusedException {
-        return read(id, row(id).orElseThrow(
-                () -> new JobRefusedException("there is no " + noun + " " + id + "; spillway job list shows them")));
+        String row = row(id).orElseThrow(
+                () -> new JobRefusedException("there is no " + noun + " " + id + "; spillway job list shows them"));
+        try {
+            return read(id, row);
+        } catch (UnreadableRowException e) {
+            throw new JobRefusedException(e);
+        }
     }
 
     public synchronized J control(String id, JobAction action) throws JobRefusedException, ObjectStoreException {
@@ -176,6 +222,10 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
 
     /** Stores a new job, unless {@code maxOpen} are not over. It makes room in the history, and drops old plans. */
     protected final synchronized J add(J job, int maxOpen) throws JobRefusedException, ObjectStoreException {
+        UnreadableRowException occupied = unreadable().get(job.id());
+        if (occupied != null) {
+            throw new JobRefusedException(occupied);
+        }
         int over = 0;
         int plans = 0;
         for (J old : list()) {

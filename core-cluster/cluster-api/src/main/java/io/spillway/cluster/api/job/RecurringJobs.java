@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.UnreadableRowException;
 import io.spillway.line.pace.Throttle;
 
 /** Runs jobs that never end, one pass at a time. Between its passes a job has no thread. It can be paused, but not cancelled. */
@@ -87,13 +88,12 @@ public abstract class RecurringJobs extends JobRunner<JobOrder> {
         return super.row(id).orElse(JobOrder.UNCHANGED);
     }
 
-    @Override
-    protected final JobOrder read(String id, String row) {
-        return JobOrder.read(id, row);
-    }
-
-    @Override
-    protected final String write(JobOrder job) {
-        return job.row();
+    /** Finds a job, and shows it as paused if its order is unreadable. */
+    public final Optional<JobOrder> findOrder(String id) {
+        try {
+            return find(id);
+        } catch (UnreadableRowException _) {
+            return Optional.of(JobOrder.of(host().texts(), id));
+        }
     }
 }

@@ -261,6 +261,11 @@ public enum StateKind {
         return rows().prefixes().getFirst();
     }
 
+    /** Returns the layouts of this kind's typed rows. */
+    public List<RowLayout> layouts() {
+        return Stream.of(RowLayout.values()).filter(layout -> ofRow(layout.pattern()).orElseThrow() == this).toList();
+    }
+
     public Secrecy secrecy() {
         return secrecy;
     }

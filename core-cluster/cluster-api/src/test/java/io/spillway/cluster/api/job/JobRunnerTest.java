@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.registry.KeptTexts;
 import io.spillway.cluster.api.schedule.PeriodicTask;
+import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.line.pace.Ticker;
 import org.junit.jupiter.api.Test;
 
@@ -45,18 +46,17 @@ class JobRunnerTest implements JobContract, Ticker {
 
     private final class Counters extends JobRunner<Counter> {
         Counters() {
-            super("counter", "", 3, new Host(texts, () -> leads, InstantSource.system(), JobRunnerTest.this));
+            super("counter", new RowCodec<>("", Counters::decode, Counters::encode), 3,
+                    new Host(texts, () -> leads, InstantSource.system(), JobRunnerTest.this));
         }
 
-        @Override
-        protected Counter read(String id, String row) {
+        private static Counter decode(String id, String row) {
             String[] words = row.split(" ", 3);
             return new Counter(id, JobState.valueOf(words[0]), Integer.parseInt(words[1]),
                     Stream.of(words).skip(2).findAny());
         }
 
-        @Override
-        protected String write(Counter job) {
+        private static String encode(Counter job) {
             return job.state + " " + job.count + job.problem.map(" "::concat).orElse("");
         }
 
@@ -195,5 +195,28 @@ class JobRunnerTest implements JobContract, Ticker {
         level.set(FormatLevel.V25);
         history.keep("job", "done");
         assertThat(history.all("")).isEqualTo(texts.all("")).containsEntry("job", "done");
+    }
+
+    @Test
+    void anUnreadableRowStopsNoOtherJobAndStaysUntilItIsDeleted() throws Exception {
+        texts.keep("9", "garbage");
+
+        assertThat(runWith(() -> {})).isEqualTo("DONE 3");
+        assertThat(runner.list()).extracting(Counter::id).containsExactly("1");
+        assertThat(runner.unreadable()).containsOnlyKeys("9");
+        assertThatThrownBy(() -> runner.control("9", JobAction.RESUME)).hasMessageContaining("row 9 is damaged");
+        assertThatThrownBy(() -> runner.add(new Counter("9", JobState.RUNNING, 0, Optional.empty()), 2))
+                .isInstanceOf(JobRefusedException.class);
+        assertThatThrownBy(() -> runner.deleteUnreadable("1")).isInstanceOf(JobRefusedException.class);
+
+        runner.deleteUnreadable("9");
+        assertThat(texts.all("")).containsOnlyKeys("1");
+    }
+
+    @Test
+    void anUnreadableOrderCountsAsAPause() throws Exception {
+        texts.keep("job/repair", "garbage");
+
+        assertThat(JobOrder.of(texts, "repair").isPaused()).isTrue();
     }
 }
