@@ -79,11 +79,11 @@ record ValueType<T>(String name, Function<String, T> reader) {
 
     static ValueType<Integer> number(int least, int most) {
         return new ValueType<>("number", text -> {
-            int value = text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
+            long value = text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
             if (value < least || value > most) {
                 throw new IllegalArgumentException("write a number from " + least + " to " + most);
             }
-            return value;
+            return (int) value;
         });
     }
 
